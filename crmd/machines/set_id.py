@@ -255,8 +255,8 @@ def set_id(kind: Kind, name: str, number: int) -> None:
         raise Refusal("only root may change an id; use sudo")
     try:
         moves = plan_moves(kind, name, number)
-        for path in (Path("/etc"), USER.database, kind.database):
-            require_changeable(path)
+        for needed in (Path("/etc"), USER.database, kind.database):
+            require_changeable(needed)
         files = find_files(kind, {move.old for move in moves})
         require_idle(kind, moves)
     except (OSError, ElementTree.ParseError) as error:
