@@ -120,9 +120,6 @@ class OwnDisks(unittest.TestCase):
         """They have other names and serial numbers, and one has grown."""
         self.add_mirror(4096)
         self.systole(f"stop files-mirror {YES}")
-        self.systole(f"start files-mirror {YES}", code=None)
-        self.site.wait_until_ready()
-        self.systole(f"stop files-mirror {YES}")
         self.second.run("truncate -s +16M /lab/data.disk")
         for node in self.nodes:
             unplug(node)
@@ -166,7 +163,8 @@ class OwnDisks(unittest.TestCase):
         self.systole(f"stop files-mirror {YES}")
         plug(self.first, 2, "foreign")
         self.first.run("sed -i s/loop0/loop2/ /etc/drbd.d/files.res && drbdadm create-md --force files &&"
-                       " mkfs.ext4 -q -F -E nodiscard /dev/loop2 100M && drbdadm -- --force 10:0:0:0:1:1:0:0:0:1 set-gi files/0 &&"
+                       " mkfs.ext4 -q -F -E nodiscard /dev/loop2 100M &&"
+                       " drbdadm -- --force 10:0:0:0:1:1:0:0:0:1 set-gi files/0 &&"
                        " drbdadm up files", timeout=SECONDS)
         agent = "OCF_RESOURCE_INSTANCE=files-drbd OCF_RESKEY_resource=files OCF_RESKEY_nodes='node1 node2' " \
                 "/usr/lib/ocf/resource.d/systole/mirror"
