@@ -84,7 +84,7 @@ class Machine(systemd_machines.Machine):
         (self.directory / "plain-disks").touch()
 
     def swap_disks(self) -> None:
-        """The two plain disks of a machine that is off change places. They have no serial numbers."""
+        """The two plain disks of a machine that is off change places."""
         for old, new in (("own", "swapped"), ("second", "own"), ("swapped", "second")):
             (self.directory / f"{old}.img").rename(self.directory / f"{new}.img")
 

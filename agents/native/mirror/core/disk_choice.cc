@@ -51,8 +51,13 @@ const BlockDevice* choose_by_record(const DiskKnowledge& known, const DiskRecord
   if (const auto* placed = first_with(alike, &BlockDevice::place, record.place)) return placed;
 
   const bool is_volume = record.kind != kPlainKind && !record.serial.empty();
-  if (alike.size() == 1 && !record.serial.empty() && (is_volume || !record.has_twin))
-    return alike[0];
+  if (alike.size() == 1 && !record.serial.empty()) {
+    // Some drivers give all disks the same serial number. A disk that has grown breaks its seal
+    // too.
+    const bool is_older =
+        !known.seal.empty() && !is_sealed(alike[0]) && alike[0]->label.has_metadata;
+    return is_volume || !(record.has_twin || is_older) ? alike[0] : nullptr;
+  }
   if (is_volume || record.has_twin || own.size() != 1) return nullptr;
   if (alike.empty()) {
     // Another controller or hypervisor changes the serial number, but so does a snapshot.

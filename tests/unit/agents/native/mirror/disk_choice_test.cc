@@ -69,6 +69,9 @@ TEST_F(ChoiceOfDisk, TheSealExposesAnOlderClone) {
   known_.seal = "last";
   EXPECT_EQ(among({stale(own("vda")), own("vdb")}), "vdb");
   EXPECT_EQ(among({stale(own("vdb"))}), "?vdb");
+  was_on(own("vda", "A"));
+  EXPECT_EQ(among({stale(own("vdb", "A"))}), "?vdb");
+  EXPECT_EQ(among({own("vdb", "A")}), "vdb");
 }
 
 TEST_F(ChoiceOfDisk, AcceptsAnotherSerialNumber_OnlyWithTheSeal) {
