@@ -167,7 +167,7 @@ TEST_F(AgentReports, SaysWhatIsWrongWithADisk) {
   for (const char* fault : {"disk-fault=sectors", "disk-fault=foreign"}) {
     mirror("primary", fault);
     EXPECT_EQ(kinds(), "mirror_disk_unfit");
-    EXPECT_EQ(health("db"), Health::kDegraded);
+    EXPECT_EQ(view_.health, Health::kDegraded);
   }
 }
 
