@@ -3,11 +3,13 @@
 usage: python3 -m tests.bench.startup --stage DIR [--baseline DIR] [--runs N]
 
 The exit status is 1 if a median is more than 1 ms above the baseline's.
+On a busy machine, only the processor times are meaningful.
 """
 
 import argparse
 import os
 import pathlib
+import resource
 import statistics
 import subprocess
 import sys
@@ -24,23 +26,32 @@ RESOURCE = {"OCF_ROOT": "/usr/lib/ocf", "OCF_RESOURCE_INSTANCE": "address", "OCF
             "OCF_RESKEY_cidr_netmask": "24", "OCF_RESKEY_nic": "eth0", "OCF_RESKEY_CRM_meta_interval": "10000"}
 
 
-def seconds_of(stage: pathlib.Path, program: str, *words: str) -> float:
-    """Runs a program of an installed tree, which must succeed."""
-    began = time.perf_counter()
+def read_clocks() -> dict[str, float]:
+    """The processor time is that of the children that have ended."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return {"elapsed": time.perf_counter(), "processor": usage.ru_utime + usage.ru_stime}
+
+
+def seconds_of(stage: pathlib.Path, program: str, *words: str) -> dict[str, float]:
+    """Runs a program of an installed tree, which must succeed. Returns its time on each clock."""
+    began = read_clocks()
     subprocess.run([stage / program, *words], stdout=subprocess.DEVNULL, check=True)
-    return time.perf_counter() - began
+    return {clock: now - began[clock] for clock, now in read_clocks().items()}
 
 
 def measure(args: argparse.Namespace, case: str) -> bool:
     """Prints the medians of a case, and returns false for a regression. The trees take turns."""
-    times: dict[str, list[float]] = {name: [] for name in comparison.stages(args)}
-    while len(times[comparison.SYSTOLE]) < args.runs:
+    runs: dict[str, list[dict[str, float]]] = {name: [] for name in comparison.stages(args)}
+    while len(runs[comparison.SYSTOLE]) < args.runs:
         for name, stage in comparison.turns(args):
-            times[name].append(seconds_of(stage, *CASES[case]))
-    medians = {name: statistics.median(each) for name, each in times.items()}
-    is_slower = bool(args.baseline) and medians[comparison.SYSTOLE] > medians[comparison.BASELINE] + MOST_ADDED_SECONDS
-    figures = {name: f"{1000 * medians[name]:.2f} ms (fastest {1000 * min(each):.2f})" for name, each in times.items()}
-    return comparison.show(case, figures, is_slower)
+            runs[name].append(seconds_of(stage, *CASES[case]))
+    passed = True
+    for clock in read_clocks():
+        medians = {name: statistics.median(run[clock] for run in each) for name, each in runs.items()}
+        is_slower = bool(args.baseline) and medians[comparison.SYSTOLE] > medians[comparison.BASELINE] + MOST_ADDED_SECONDS
+        figures = {name: f"{1000 * median:.2f} ms" for name, median in medians.items()}
+        passed &= comparison.show(f"{case}, {clock}", figures, is_slower)
+    return passed
 
 
 def main() -> int:
