@@ -59,8 +59,8 @@ def missing(lab: scenarios.Lab) -> None:
     with rack.new_rack(lab, 3, "sbd") as site, site.shared_disk("/dev/shared"):
         first, second, _ = site.nodes
         expect_exit(first, f"{CREATE} --tolerate 10s", 0)
-        expect_exit(first, f"systole fence add apc_snmp node1={rack.NETWORK}.3 --yes", 1, "fence-agents-apc-snmp")
-        expect_exit(first, f"systole fence add witness {rack.NETWORK}.3 --yes", 1, "needs the package etcd-server")
+        expect_exit(first, "systole fence add apc_snmp node1=10.99.9.3 --yes", 1, "fence-agents-apc-snmp")
+        expect_exit(first, "systole fence add witness 10.99.9.3 --yes", 1, "needs the package etcd-server")
         second.run("rm /usr/sbin/fence_netns")
         expect_exit(first, FENCE, 3, "node2", "install the package fence-agents")
         first.run("cp /usr/sbin/fence_netns /usr/sbin/fence_sbd")
