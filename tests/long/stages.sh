@@ -181,6 +181,11 @@ long_witness() { # faults of a web server and of a mirror whose only fence devic
     "${days[@]}" mirror-pulled-plug mirror-split mirror-witness
 }
 
+long_standby() { # drift between the nodes of ten real services, its repair, and events that must raise no alarm
+    (verb_package)
+    ./dev bench standby --packages build/package
+}
+
 long_soak() { # the audits of the exerciser, and 50 of its steps on two nodes and on five
     go_on ./dev soak --self-test
     ./dev soak --seed "$(first_seed)" --steps 50
