@@ -7,6 +7,7 @@ import time
 from tests.cluster import recipe
 from tests.cluster.recipe import ADDRESS
 from tests.harness import lab as labs
+from tests.harness import readiness
 from tests.lab.service_machines import SECONDS, YES, ServiceTest, SqlClient
 
 PSQL = "cd / && runuser -u postgres -- psql --no-align --tuples-only shop --command"
@@ -48,6 +49,7 @@ class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # The
         self.addClassCleanup(self.client.stop)
         self.assert_whole()
         recipe.show("recipes/postgresql.md#services", self.lab.nodes[0])
+        readiness.assert_no_finding(self.lab.nodes[0])
 
     def test_1b_habits_on_the_standby_start_no_server(self):
         """A handler of a playbook, and the scripts of the package."""
@@ -214,6 +216,7 @@ class Mariadb(ServiceTest):
         self.wait_healthy()
         recipe.show("recipes/mariadb.md#services", active)
         self.sql(standby, "INSERT INTO numbers VALUES (2)")
+        readiness.assert_no_finding(active)
         self.cut_power(active)
         self.wait(lambda: standby.run("systemctl is-active mariadb", check=False).returncode == 0, "the standby has taken over")
         self.assertEqual(self.sql(standby, "SELECT number FROM numbers").strip(), "[(1,), (2,)]")

@@ -3,6 +3,7 @@
 import subprocess
 
 from tests.cluster import recipe
+from tests.harness import readiness
 from tests.lab.service_machines import SECONDS, YES, ServiceTest
 
 FILES, BALANCED = "10.99.0.101", "10.99.0.102"
@@ -222,6 +223,7 @@ class FilesAndBalancer(FilesTest):
         client.run("touch /run/finish")
         self.wait(lambda: "finished" in self.read("client.log"), "the client ends")
         self.assertEqual(self.read("acknowledged").split(), active.run("cat /srv/files/numbers").stdout.split())
+        readiness.assert_no_finding(active)
         web[0].stop()
         recipe.wait_for_answers(self.lab, ["web2"], SECONDS, BALANCED)
 

@@ -3,7 +3,7 @@
 import re
 
 from tests.cluster.recipe import ADDRESS
-from tests.harness import examples
+from tests.harness import examples, readiness
 from tests.lab import service_machines, write_log
 from tests.lab.service_machines import SECONDS, MailClient
 
@@ -75,4 +75,5 @@ class Mail(service_machines.ServiceTest):
         self.show("recipes/mail.md#failover", second, 30, nodes)
         first.start()
         self.wait_healthy()
+        readiness.assert_no_finding(second)
         self.assertEqual(client.lost(), set())

@@ -5,6 +5,7 @@ import shlex
 
 from tests.bench.days import site as sites
 from tests.cluster import recipe
+from tests.harness import readiness
 from tests.harness import systemd_machine as machines
 from tests.package import first_year, reader, scenarios
 from tests.package.cluster_commands import FORCED, expect_exit
@@ -63,6 +64,7 @@ def switch_and_fail_over(lab: scenarios.Lab) -> None:
         expect_exit(first, f"systole move db node2 {FORCED}", 0)
         scenarios.expect(query(site, "SELECT * FROM numbers"), ["1", "2"], "the rows after the switchover")
         wait_for_standby(site, "node1")
+        readiness.assert_no_finding(first)
         expect_exit(first, "systole apply --yes /root/cluster.xml", 0, "No changes")
         site.servers[1].power_off()
         query(site, "INSERT INTO numbers VALUES (3)")
