@@ -125,7 +125,7 @@ void Observer::describe_services(Survey& survey) {
     if (!view_.runs_here(service)) continue;
     Profile profile =
         describe_service(survey, service, Caller::kDaemon, memories_.of(service.name));
-    if (!watches_all_ && !profile.needs.programs.empty()) profile.needs.is_complete = false;
+    if (!watches_all_ && has_watched_members(service)) profile.needs.is_complete = false;
     served_.push_back({service.name, profile.node, profile.needs.is_complete,
                        std::exchange(profile.findings, {})});
     profiles[service.name] = to_text(profile);

@@ -136,8 +136,9 @@ PathClass classify(std::string_view path) {
   // Databases such as LevelDB and Kafka keep their data in files with a number and ".log".
   const bool is_segment = name_of(path).starts_with("00");
   const bool is_log =
-      lies_in(path, "/var/log") || (ends_with_any(path, ".log _log") && !is_segment) ||
-      (name_of(path).find(".log.") != std::string_view::npos) || has_folder_named(path, "log logs");
+      lies_in(path, "/var/log") || (ends_with_any(path, ".err .log .out _log") && !is_segment) ||
+      name_of(path).find(".log.") != std::string_view::npos ||
+      name_of(path).find(".log-") != std::string_view::npos || has_folder_named(path, "log logs");
   return is_log ? PathClass::kLog : PathClass::kOrdinary;
 }
 

@@ -14,13 +14,14 @@ using base::cat;
 using base::shell_quote;
 
 /// The copy goes into a folder for root alone, because the mirror may be a share or a web site.
+/// The folder above it is readable and has a plain name, or it would break the dumps of MariaDB.
 std::string move_command(const Service& service, const std::string& mount,
                          const std::string& path) {
   const auto program = std::ranges::find_if(service.members, &Member::is_program);
   if (program == service.members.end()) return "";
   std::string name = path.substr(1);
   std::ranges::replace(name, '/', '-');
-  const std::string folder = mount + "/.systole-data";
+  const std::string folder = mount + "/systole_data/private";
   const std::string copy = cat(folder, "/", name);
   return cat("systole stop ", shell_quote(program->id), " && install -d -m 700 ",
              shell_quote(folder), " && cp -aT ", shell_quote(path), " ", shell_quote(copy),

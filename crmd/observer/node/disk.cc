@@ -46,6 +46,14 @@ Disk::Disk(const std::vector<std::string>& cluster_mounts) : cluster_mounts_(clu
       cluster_mounts_.push_back(
           normal_path(target[0] == '/' ? target : path_below(folder.path, target)));
   }
+  // The kernel may report a file on a bind mount under the path of the mount's source.
+  for (const mounts::Mount& bound : table_) {
+    if (bound.root == "/" || !lies_in_any(bound.target, cluster_mounts_)) continue;
+    for (const mounts::Mount& whole : table_) {
+      if (whole.number == bound.number && whole.root == "/")
+        cluster_mounts_.push_back(normal_path(whole.target + bound.root));
+    }
+  }
   folders_.clear();
 }
 

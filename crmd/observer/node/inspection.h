@@ -13,6 +13,9 @@ enum class Caller : std::uint8_t {
   kCommand,  ///< it may ask about a service that does not run
 };
 
+/// Whether it has units or agents, whose processes use the files and accounts of the node.
+bool has_watched_members(const Service& service);
+
 /// What the service needs on this node. Adds the open files to `memory`, and removes those that
 /// are gone.
 Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory);

@@ -39,6 +39,12 @@ class Profiler {
 
  private:
   void describe_member(const Member& member, Caller caller) {
+    for (const std::string& name : survey_.required_units(member)) {
+      const Unit& unit = survey_.unit(name);
+      const std::string file = survey_.disk().resolve(unit.value("FragmentPath")).path;
+      profile_.needs.programs.emplace(name, Program{member.id, unit.value("LoadState"), file});
+      files_.add_named(file);
+    }
     switch (member.kind) {
       case Member::Kind::kUnit:
         for (const std::string& name : survey_.owners_of(member)) describe_unit(member, name);
@@ -85,8 +91,15 @@ class Profiler {
     }
     for (const std::string& each : unit.related("LogsDirectory"))
       made_by_systemd_.push_back("/var/log/" + each);
+    for (const std::string& each : unit.related("CacheDirectory"))
+      made_by_systemd_.push_back("/var/cache/" + each);
     for (const std::string& each : unit.related("StateDirectory"))
       made_by_systemd_.push_back("/var/lib/" + each);
+    // systemd fails the start if one of these is missing, unless it begins with "-".
+    for (const std::string& each : unit.related("ReadWritePaths WorkingDirectory")) {
+      if (lies_in_any(each, "/home /opt /srv /var/cache /var/lib /var/log /var/spool"))
+        require_folder(normal_path(each));
+    }
     if (const auto user = survey_.accounts().id_of(unit.value("User"))) sample_.users.insert(*user);
   }
 
@@ -161,7 +174,7 @@ class Profiler {
     AccountUse use{.process_users = sample_.users,
                    .reads_passwords = memory_.usage.read.contains(kShadowFile)};
     // The ids in a container's files are the container's, and libvirt changes the owners itself.
-    if (!profile_.needs.programs.empty() ||
+    if (has_watched_members(service_) ||
         std::ranges::none_of(service_.members, &Member::is_program))
       find_owners(service_.names_of(Member::Kind::kMount), survey_.queries(), use);
     survey_.accounts().list_all(survey_.digester(), memory_.passwords, profile_.needs);
@@ -231,6 +244,11 @@ class Profiler {
 };
 
 }  // namespace
+
+bool has_watched_members(const Service& service) {
+  return !service.names_of(Member::Kind::kUnit).empty() ||
+         !service.names_of(Member::Kind::kAgent).empty();
+}
 
 void forget_obsolete(Survey& survey, const Service& service, Usage& usage) {
   for (Usage::Paths* paths : {&usage.read, &usage.written, &usage.log_folders}) {

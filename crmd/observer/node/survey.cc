@@ -13,7 +13,7 @@ constexpr const char* kShownProperties =
     "ExecStartPre,"
     "ExecStartPost,ExecStop,WorkingDirectory,User,StateDirectory,LogsDirectory,Triggers,Wants,"
     "Requires,BindsTo,"
-    "ConsistsOf,BoundBy";
+    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory";
 
 std::string short_host_name() {
   utsname names{};
@@ -53,7 +53,20 @@ Survey::Survey(Caches& caches, const OwnNode& node, const ClusterFacts& cluster,
   show_units(names);
   std::set<std::string> parts;
   for (const std::string& name : names) parts.merge(parts_of(units_[name]));
+  for (const Service& service : services) {
+    for (const Member& member : service.members) parts.merge(required_units(member));
+  }
   show_units(parts);
+}
+
+std::set<std::string> Survey::required_units(const Member& member) {
+  if (member.kind == Member::Kind::kProject) return {"docker.service"};
+  if (member.kind == Member::Kind::kGuest) return {"libvirtd.service"};
+  std::set<std::string> names = unit(member.name).related("Requires BindsTo Triggers");
+  std::erase_if(names, [](const std::string& each) {
+    return !each.ends_with(".service") && !each.ends_with(".socket");
+  });
+  return names;
 }
 
 void Survey::show_units(const std::set<std::string>& names) {

@@ -54,6 +54,8 @@ class Survey {
   const Unit& unit(const std::string& name) { return units_[name]; }
   /// A member's unit with the parts that it starts, or the id of an agent; see processes.h.
   std::set<std::string> owners_of(const Member& member);
+  /// The other units without which a member cannot start.
+  std::set<std::string> required_units(const Member& member);
   /// The service that has this owner; empty if there is none.
   std::string service_of(const std::string& owner);
 

@@ -118,6 +118,13 @@ TEST_F(ObservedNode, NeverEntersAMountOfTheCluster_NotEvenThroughALink) {
   EXPECT_FALSE(disk.resolve("/opt/loop/file").is_readable());
 }
 
+TEST_F(ObservedNode, CountsTheSourceOfABindMountAsThatMount) {
+  write("/opt/source/file", "1");
+  fs::create_directory("/opt/mirror");
+  ASSERT_EQ(mount("/opt/source", "/opt/mirror", nullptr, MS_BIND, nullptr), 0);
+  EXPECT_FALSE(Disk(cluster.mounts).status_of("/opt/source/file"));
+}
+
 TEST_F(ObservedNode, HearsOpens_WithoutKeepingTheMountBusy) {
   ASSERT_EQ(mount_memory("/opt/disk"), 0);
   write("/opt/disk/in", "1");
