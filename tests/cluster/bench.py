@@ -18,7 +18,7 @@ import time
 from tests.cluster import demo
 from tests.harness import lab as labs
 
-PROGRAMS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-fenced", "pacemakerd", "systole-recorder")
+PROGRAMS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-fenced", "pacemakerd", "systole-recorder", "systole-observer")
 
 
 class Sampler(threading.Thread):
