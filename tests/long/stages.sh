@@ -174,6 +174,12 @@ long_lab() { # machines with kernels of their own
     verb_lab
 }
 
+long_stock() { # the README's cluster on a stock Debian 13 in QEMU, with faults of nodes, networks and disks
+    (verb_package --debian 13)
+    install_packages debootstrap e2fsprogs iproute2 openssh-client python3 qemu-system-x86 qemu-utils
+    python3 -m tests.stock.run --packages "$(package_folder 13)"
+}
+
 long_witness() { # faults of a web server and of a mirror whose only fence device is a witness
     (verb_package)
     local days=(./dev bench days --packages build/package --device witness)

@@ -11,7 +11,7 @@ from tests.harness import systemd_machine as machines
 from tests.package import ipmi, scenarios
 
 # What the reader types when the output ends with such a question. A server runs until Ctrl-C.
-ANSWERS = {r"password[^\n]*: $": f"{ipmi.PASSWORD}\n", r"\[y/N\] $": "y\n", r"\?token=\w+\n": "\x03"}
+ANSWERS = {r"[Pp]assword[^\n]*: $": f"{ipmi.PASSWORD}\n", r"\[y/N\] $": "y\n", r"\?token=\w+\n": "\x03"}
 SILENCE_SECONDS = 300
 WAIT_SECONDS = 180
 # A busy host adds this to an incident in the history, where it stays.
