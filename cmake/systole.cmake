@@ -134,20 +134,21 @@ endfunction()
 
 # Optimizes a target less, or for size, if its speed does not matter.
 function(systole_optimize name)
-  # The commands are the largest part of the packages, and mostly wait for other machines.
-  set(large "^(agents/tester|crmd/(${SYSTOLE_COMMAND_FOLDERS})|lib/import)(/|$)")
+  # The commands are the largest part of the packages, and mostly wait for other machines. The others here mostly wait too.
+  string(JOIN "|" large "agents/(native/mirror|tester)" "crmd/(${SYSTOLE_COMMAND_FOLDERS}|dashboard|observer|recorder|supervisor)"
+              "fencing/(shell|tools|witness)" "lib/(client|import)")
   # Several programs use only a part of these, and the linker can drop only whole sections.
   string(JOIN "|" partly_used "^lib/" "^agents/(executor/shell|native/(common|lvs|network))$" "^crmd/(facts|prediction|tools)$"
               "^fencing/core$" "^policy/(explain|render|view)$")
   # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
-  set(idle_in_release "^(crmd/(supervisor|tools)|fencing/(shell|tools)|lib/client)(/|$)")
+  set(idle_in_release "^crmd/tools(/|$)")
   # The tests spend their time in these. With -O0, the others compile in half the time.
   set(busy_in_tests "^(lib/(base|cib|cib_model|model|xml)|policy)(/|$)")
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "${partly_used}")
     target_compile_options(${name} PRIVATE -ffunction-sections -fdata-sections)
   endif()
-  if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "${large}")
+  if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "^(${large})(/|$)")
     target_compile_options(${name} PRIVATE -Os)
     set(headers size_optimized_headers)
   elseif((CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES "${idle_in_release}") OR
