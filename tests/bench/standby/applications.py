@@ -153,8 +153,25 @@ GUEST = Application(
     set_up=guest.make_disk("/srv/guest/first.img", "v1") + guest.define("/srv/guest/first.img", "raw"),
     question=Question(guest.ASK, r"^v\d"))
 
+BROKER = Application(
+    name="broker", packages="mosquitto mosquitto-clients", units="mosquitto", data="/var/lib/mosquitto", owners="mosquitto",
+    set_up=r"printf 'listener 1883\nallow_anonymous true\nautosave_interval 5\n' >/etc/mosquitto/conf.d/open.conf",
+    settings="/etc/mosquitto",
+    question=Question("mosquitto_pub -h $HOST -t door -m open -r && mosquitto_sub -h $HOST -t door -C 1 -W 10", "^open"))
+
+DOWNLOADS = Application(
+    name="downloads", packages="vsftpd", units="vsftpd", data="/srv/ftp",
+    set_up="""
+        sed -i 's/^anonymous_enable=NO/anonymous_enable=YES/' /etc/vsftpd.conf
+        chgrp root /srv/ftp; echo manual >/srv/ftp/readme""",
+    settings="/etc/vsftpd.conf", question=Question(f"{CURL} ftp://$HOST/readme", "^manual"))
+
+SERIES = Application(
+    name="series", packages="influxdb", units="influxdb", data="/var/lib/influxdb", owners="influxdb",
+    question=Question(f"{CURL} http://$HOST:8086/query --data-urlencode 'q=create database rooms; show databases'", "rooms"))
+
 # The ten services of every part.
 STANDARD = (SHOP, PAGES, CACHE, METRICS, DIRECTORY, MAIL, FILES, DATABASE, BOARD, GUEST)
 # Further services of the part `controls`. Their packages are in a layer of their own, so a change here costs little.
-CONTROLS_ONLY: tuple[Application, ...] = ()
+CONTROLS_ONLY = (BROKER, DOWNLOADS, SERIES)
 ALL = STANDARD + CONTROLS_ONLY
