@@ -41,7 +41,7 @@ class System(StockTest):
         sudo(self.primary, f"systole cluster stop {self.standby.name}")
         self.standby.run("rmmod drbd && rm $(modinfo --filename drbd)")
         self.standby.run("systemctl start pacemaker")
-        reason = f"the kernel {self.standby.output('uname -r')} cannot run the mirror"
+        reason = f"The kernel {self.standby.output('uname -r')} cannot run the mirror"
         labs.wait_until(lambda: any(reason in each["message"] for each in self.primary.status().get("problems", [])), SECONDS,
                         lambda: f"the status names the kernel:\n{self.primary.ask('systole status')}", 3)
         self.assert_serves(self.primary)
