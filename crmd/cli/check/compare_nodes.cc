@@ -35,7 +35,7 @@ std::map<Machines, std::vector<std::string>> group_paths(const Machines& nodes,
     std::erase_if(users, [&](const auto* node) {
       return !facts.standby.at(node->name()).asked.contains(path);
     });
-    std::ranges::stable_partition(users, [&](const auto* node) {
+    std::stable_partition(users.begin(), users.end(), [&](const auto* node) {
       return facts.standby.at(node->name()).present.contains(path);
     });
     if (users.size() > 1) groups[users].push_back(path);
