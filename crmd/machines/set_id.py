@@ -129,13 +129,14 @@ def require_idle(kind: Kind, moves: list[Move]) -> None:
         raise Refusal(f"{', and '.join(sorted(users))}; stop that first")
 
 
-def cluster_mounts() -> set[str]:
-    """Only the configuration tells a shared disk from a local one."""
+def cluster_paths(parameter: str) -> set[str]:
+    """The paths in one parameter of the cluster's mounts. Only the configuration tells a shared disk from a local one."""
     found = set()
     for element in ElementTree.parse(CIB).iter() if CIB.exists() else ():
         values = {pair.get("name"): pair.get("value", "") for pair in element.findall("instance_attributes/nvpair")}
-        if "directory" in values and ("device" in values or element.get("template")):
-            found.add(os.path.realpath(values["directory"]))
+        is_mount = "directory" in values and ("device" in values or element.get("template"))
+        if is_mount and values.get(parameter, "").startswith("/"):
+            found.add(os.path.realpath(values[parameter]))
     return found
 
 
@@ -147,12 +148,13 @@ def excluded_paths() -> set[str]:
         path = re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), fields[4])
         mounts[path] = (fields[2], fields[fields.index("-") + 1])
     root_device, _ = mounts.pop("/", ("", ""))
-    managed = cluster_mounts() & mounts.keys()
+    managed = cluster_paths("directory") & mounts.keys()
     # A bind mount shows a shared disk in a second place.
     shared = {mounts[path][0] for path in managed} - {root_device}
     foreign = {path for path, (device, file_system) in mounts.items()
                if file_system not in LOCAL_TYPES or device in shared or device.split(":")[0] == DRBD_MAJOR}
-    return managed | foreign | {os.path.realpath(path) for path in FOREIGN_FOLDERS}
+    # A standby can see the source of a bind mount that only the serving node has mounted.
+    return managed | foreign | cluster_paths("device") | {os.path.realpath(path) for path in FOREIGN_FOLDERS}
 
 
 def local_files() -> Iterator[str]:

@@ -98,6 +98,11 @@ class SetId(unittest.TestCase):
                 self.assertIn(reason, found)
                 self.assertIn(f"status {status}", found)
 
+    def test_the_source_of_a_bind_mount_stays_on_a_standby(self):
+        found = self.output("""mkdir shared; cp -p a shared; sed -i 's,"x","/shared",' var/lib/pacemaker/cib/cib.xml
+            /set-id user ann 1002 >/dev/null; stat -c %u a shared/a""")
+        self.assertEqual(found.split(), ["1002", "1001"])
+
 
 if __name__ == "__main__":
     if os.geteuid() != 0 or subprocess.run([*UNSHARE, "true"], check=False).returncode != 0:
