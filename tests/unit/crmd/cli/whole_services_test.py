@@ -171,7 +171,8 @@ class Screens(ServiceTest):
         self.run_tool("crm_attribute --node b --name systole-mirror-disk --update current")
         self.assertRegex(self.run_tool("systole status"), r"NOTES\nok +db +running +a +192.0.2.1 +current +unknown\n\n")
         self.run_tool("crm_attribute --node b --name systole-mirror-disk --update 'syncing 40'")
-        self.assertRegex(self.run_tool("systole status", DEGRADED), r"\nwarning +db .* b syncing, 40 % +not ready +mirror not current")
+        self.assertRegex(self.run_tool("systole status", DEGRADED),
+                         r"\nwarning +db .* b syncing, 40 % +not ready +mirror not current")
         self.fail_mirror()
         status = self.report("status", DEGRADED)
         (service,) = status["services"]
