@@ -161,7 +161,7 @@ change::Change ServiceChange::change() {
     const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
     const auto open = done ? open_differences(configuration, differences_) : done.error();
     base::Result<void> written = open ? write_differences(configuration, *open) : open.error();
-    if (written) cover_by_witness(configuration, *open);
+    if (written) cover_by_witness(configuration, *open, is_asked_);
     return written;
   };
   return review_.around({.request = {.edit = edit},

@@ -13,7 +13,9 @@ class ServiceChange {
   using Edit = std::function<base::Result<void>(xml::Element)>;
 
   ServiceChange(cli::Call& call, const facts::Source& source)
-      : source_(source), review_(call, source, Reach::kAllNodes) {}
+      : source_(source),
+        review_(call, source, Reach::kAllNodes),
+        is_asked_(!call.has(change::kYes)) {}
 
   /// Reads the agents' metadata and asks the nodes, but changes nothing. `configuration` is the one
   /// from which Difference::before was read.
@@ -33,6 +35,7 @@ class ServiceChange {
 
   const facts::Source& source_;
   EditReview review_;
+  bool is_asked_;  ///< a person confirms the plan
   std::vector<Difference> differences_;
   std::vector<std::string> early_stops_;  ///< see stopping.h
   Edit first_edit_;

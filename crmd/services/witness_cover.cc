@@ -23,7 +23,8 @@ bool can_fence_without_witness(xml::Element root, const facts::Source& source) {
 
 }  // namespace
 
-void cover_by_witness(xml::Element configuration, const std::vector<Difference>& differences) {
+void cover_by_witness(xml::Element configuration, const std::vector<Difference>& differences,
+                      bool is_asked) {
   if (!cib::has_witness(configuration.parent())) return;
   const cib::WitnessScope scope = cib::read_witness_scope(configuration.parent());
   for (const Difference& each : differences) {
@@ -34,8 +35,8 @@ void cover_by_witness(xml::Element configuration, const std::vector<Difference>&
     for (const cib::UncoveredResource& resource : scope.uncovered) {
       if (written.existing(resource.id) == nullptr) continue;
       programs.push_back(resource.id);
-      // An uncovered program that has the attribute has been denied the consent.
-      if (!resource.needs_only_consent || states_consent(configuration, resource.id))
+      if (!resource.needs_only_consent || resource.is_denied ||
+          (resource.has_unknown_agent && !is_asked))
         can_be_covered = false;
     }
     if (can_be_covered) change::give_witness_consent(configuration, programs);
@@ -58,9 +59,13 @@ bool review_witness_cover(const facts::Source& source, change::Preview& preview,
   after.root().append_copy(preview.configuration.root());
   const cib::WitnessScope known = cib::read_witness_scope(before);
   std::vector<std::string> clauses;
+  bool lacks_only_consent = true;
   for (const cib::UncoveredResource& each : cib::read_witness_scope(after.root()).uncovered) {
-    if (!each.needs_only_consent && std::ranges::count(known.uncovered, each) == 0)
-      clauses.push_back(change::uncovered_clause(each));
+    if ((each.needs_only_consent && (!each.has_unknown_agent || each.is_denied)) ||
+        std::ranges::count(known.uncovered, each) > 0)
+      continue;
+    clauses.push_back(change::uncovered_clause(each));
+    lacks_only_consent = lacks_only_consent && each.needs_only_consent;
   }
   if (clauses.empty()) return true;
   if (can_fence_without_witness(before, source)) {
@@ -69,6 +74,13 @@ bool review_witness_cover(const facts::Source& source, change::Preview& preview,
     return true;
   }
   found.object(clauses);
+  if (lacks_only_consent) {
+    found.advice = base::cat(
+        "Systole does not know this agent, so --yes does not confirm it. Run the command without "
+        "--yes.\nOr add --force, and then set ",
+        model::kWitnessConsent, "=true for the resource.");
+    return false;
+  }
   found.advice =
       "No service would fail over. Keep the data on a --mirror, or first add a power device or "
       "sbd with a disk;\nsee systole fence add --help. To go on anyway, add --force.";

@@ -6,12 +6,14 @@
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
 #include "lib/cib/services.h"
+#include "lib/model/agent_hazard.h"
 #include "lib/model/stateless.h"
 #include "lib/model/witness.h"
 
 namespace systole::cib {
 namespace {
 
+using model::AgentHazard;
 using model::AgentRole;
 
 class ScopeReader {
@@ -88,6 +90,13 @@ class ScopeReader {
     return std::ranges::count(mirrored_, primitive.parent().id()) > 0;
   }
 
+  AgentHazard hazard_of(xml::Element primitive) const {
+    const xml::Element definition = definition_of(primitive);
+    return model::hazard_of(definition.attribute_or("class", ""),
+                            definition.attribute_or("provider", ""),
+                            definition.attribute_or("type", ""));
+  }
+
   /// Empty if the witness covers it, at least with the user's consent.
   std::string_view obstacle_of(xml::Element primitive, Values& meta) const {
     const model::AgentTraits traits = traits_of(primitive);
@@ -105,8 +114,14 @@ class ScopeReader {
       default:
         break;
     }
-    if (says_yes(meta["promotable"])) return "it replicates its data by itself";
-    return traits.shares_data || !meta["remote-node"].empty() ? "it must never run twice" : "";
+    const AgentHazard hazard = hazard_of(primitive);
+    if (says_yes(meta["promotable"]) || hazard == AgentHazard::kReplica)
+      return "it replicates its data by itself";
+    // Only guests migrate, so that attribute also reveals one with an agent of the user's own.
+    const bool is_guest = hazard == AgentHazard::kGuest || !meta["remote-node"].empty() ||
+                          (hazard == AgentHazard::kUnknown && says_yes(meta["allow-migrate"]));
+    const bool is_storage = hazard == AgentHazard::kStorage || traits.shares_data;
+    return is_guest || is_storage ? "it must never run twice" : "";
   }
 
   void read_primitive(xml::Element primitive) {
@@ -128,11 +143,26 @@ class ScopeReader {
     if (const std::string_view obstacle = obstacle_of(primitive, meta); !obstacle.empty()) {
       return scope_.uncovered.push_back({id, std::string(obstacle)});
     }
-    if (!traits.is(AgentRole::kProgram)) return;
+    if (traits.is(AgentRole::kProgram))
+      read_program(primitive, is_single || says_yes(meta["globally-unique"]), is_single);
+  }
+
+  void read_program(xml::Element primitive, bool moves, bool is_single) {
+    const std::string id(primitive.id());
+    const AgentHazard hazard = hazard_of(primitive);
     // The consent is not inherited, because it would then cover members that are added later.
-    if (!says_yes(own_values(primitive, "meta_attributes")[model::kWitnessConsent])) {
+    const std::string_view consent =
+        own_values(primitive, "meta_attributes")[model::kWitnessConsent];
+    // A takeover does not start a clone, because that already runs on the surviving node.
+    const bool is_harmless =
+        hazard == AgentHazard::kNone || (hazard == AgentHazard::kProgram && !moves);
+    if (consent.empty() ? !is_harmless : !says_yes(consent)) {
       return scope_.uncovered.push_back(
-          {id, "nobody has confirmed that it writes only to a mirror", true});
+          {.id = id,
+           .reason = "nobody has confirmed that it writes only to a mirror",
+           .needs_only_consent = true,
+           .is_denied = !consent.empty(),
+           .has_unknown_agent = hazard == AgentHazard::kUnknown});
     }
     const xml::Element definition = definition_of(primitive);
     if (is_single && definition.attribute("class") != "ocf")
@@ -153,6 +183,10 @@ WitnessScope read_witness_scope(xml::Element cib) {
 
 bool has_witness(xml::Element cib) {
   return !property_text(cib, model::kWitnessProperty).empty();
+}
+
+bool fences_by_lease(xml::Element cib, const WitnessScope& scope) {
+  return has_witness(cib) && scope.uncovered.empty() && property_is_true(cib, "stonith-enabled");
 }
 
 }  // namespace systole::cib

@@ -12,6 +12,8 @@ struct UncoveredResource {
   std::string id;
   std::string reason;               ///< a clause, such as "it is not on a mirror"
   bool needs_only_consent = false;  ///< model::kWitnessConsent would cover it
+  bool is_denied = false;           ///< the user has set that attribute to false
+  bool has_unknown_agent = false;   ///< Systole cannot tell whether it is a guest or storage
 
   bool operator==(const UncoveredResource&) const = default;
 };
@@ -36,5 +38,9 @@ WitnessScope read_witness_scope(xml::Element cib);
 
 /// Whether model::kWitnessProperty is set.
 bool has_witness(xml::Element cib);
+
+/// Whether a node may take the services of the other over once its lease has ended: fencing is on,
+/// and a witness covers everything in `scope`.
+bool fences_by_lease(xml::Element cib, const WitnessScope& scope);
 
 }  // namespace systole::cib

@@ -26,7 +26,8 @@ class WitnessSetup {
       : application_(addition.application),
         runner_(addition.runner),
         cluster_(cluster),
-        request_(std::move(request)) {}
+        request_(std::move(request)),
+        may_ask_(!addition.call.has(change::kYes) && !addition.call.has(change::kDryRun)) {}
 
   /// Changes nothing.
   base::Result<void> check() {
@@ -44,16 +45,16 @@ class WitnessSetup {
     scope_ = cib::read_witness_scope(root);
     lacks_device_ = seen->view.cluster.lacks_fence_device;
     old_urls_ = cib::property_text(root, model::kWitnessProperty);
-    for (const cib::UncoveredResource& each : scope_.uncovered) {
-      if (each.needs_only_consent) programs_.push_back(each.id);
-    }
     for (const fences::WitnessNode& node : plan_.nodes) {
       if (request_.urls == node.settings.urls && request_.tls == fences::TlsFiles())
         request_.tls = node.tls;
     }
     reason_ = reason_to_replace(request_, plan_.nodes, now());
     plan_.settings = plan_.nodes.front().settings;
-    return needs_record() ? plan_record() : base::Result<void>();
+    if (auto planned = needs_record() ? plan_record() : base::Result<void>(); !planned)
+      return planned;
+    answers_ = change::ask_witness_consent(root.first_child("configuration"), may_ask_);
+    return {};
   }
 
   base::Result<int> apply() {
@@ -134,7 +135,7 @@ class WitnessSetup {
   base::Result<void> edit(xml::Element configuration) const {
     fences::enable_fencing(configuration);
     change::set_property(configuration, model::kWitnessProperty, urls());
-    change::give_witness_consent(configuration, programs_);
+    change::store_witness_answers(configuration, answers_);
     return {};
   }
 
@@ -165,12 +166,14 @@ class WitnessSetup {
       warnings.emplace_back("A certificate ends within 60 days. Renew it, and name the new files.");
     }
     for (const cib::UncoveredResource& each : scope_.uncovered) {
-      if (each.needs_only_consent) continue;
-      warnings.push_back(
-          base::cat(change::uncovered_clause(each),
-                    ". Every failover therefore still needs a power device or sbd."));
+      if (std::ranges::count(answers_.confirmed, each.id) > 0) continue;
+      warnings.push_back(base::cat(
+          change::uncovered_clause(each),
+          ". Every failover therefore still needs a power device or sbd.",
+          each.has_unknown_agent && !may_ask_ ? " " + change::witness_consent_advice(each) : ""));
     }
-    if (!programs_.empty()) warnings.push_back(change::witness_consent_sentence(programs_));
+    if (!answers_.confirmed.empty())
+      warnings.push_back(change::witness_consent_sentence(answers_.confirmed));
     return {};
   }
 
@@ -186,10 +189,11 @@ class WitnessSetup {
   machines::Runner& runner_;
   machines::RunningCluster& cluster_;
   WitnessRequest request_;
+  bool may_ask_;
   cib::WitnessScope scope_;
-  std::string old_urls_;               ///< the value of the property
-  std::string reason_;                 ///< see reason_to_replace()
-  std::vector<std::string> programs_;  ///< those that the question names
+  std::string old_urls_;  ///< the value of the property
+  std::string reason_;    ///< see reason_to_replace()
+  change::WitnessAnswers answers_;
   std::unique_ptr<machines::Machine> host_;
   fences::WitnessPlan plan_;
   bool lacks_device_ = false;

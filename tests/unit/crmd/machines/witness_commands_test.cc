@@ -133,6 +133,26 @@ TEST_F(WitnessCommands, NewServicesGetTheConsentOrAreRefused) {
   EXPECT_FALSE(given(shared).says("you confirm"));
 }
 
+TEST_F(WitnessCommands, YesConfirmsNoUnknownAgent_AndKeepsARefusal) {
+  given(cat("fence add sbd /dev/shared", kConsent));
+  given(cat("service add web --unit nginx", kConsent));
+  given(cat("service add db --unit redis", kConsent));
+  given(cat("set db-redis writes-only-to-mirror=false", kConsent));
+  const xml::Document cib = *xml::Document::parse(world().cib);
+  const auto own =
+      xml::Document::parse("<primitive id='own' class='ocf' provider='site' type='nginx'/>");
+  cib.root().first_child("configuration").first_child("resources").append_copy(own->root());
+  given(cat("apply ", file_with(cib.compact()), " --force", kConsent));
+  const Outcome added = given(kAddWitness);
+  EXPECT_TRUE(added.says("you confirm that web-nginx writes"));
+  EXPECT_TRUE(added.says("systole set own writes-only-to-mirror=true"));
+  Words uncovered;
+  for (const auto& each :
+       cib::read_witness_scope(xml::Document::parse(world().cib)->root()).uncovered)
+    uncovered.push_back(each.id);
+  EXPECT_EQ(uncovered, (Words{"db-redis", "own"}));
+}
+
 TEST_F(WitnessCommands, NoFileChangesTheProperty) {
   const std::string without = world().cib;
   given(kAddWitness);

@@ -60,5 +60,43 @@ TEST(WitnessScope, CoversNothingElse_EvenWithConsent) {
             2U);
 }
 
+constexpr std::string_view kHeartbeat = "class='ocf' provider='heartbeat'";
+
+std::string clone_of(const std::string& inside) {
+  return "<clone id='c'>" + inside + "</clone>";
+}
+
+TEST(WitnessScope, NeverCoversAGuestOrStorage) {
+  std::vector<std::string> members;
+  for (const char* type : {"VirtualDomain", "Xen", "lxc", "ZFS", "Raid1", "iSCSILogicalUnit",
+                           "LVM-activate", "nvmet-port", "sg_persist", "rabbitmq-cluster"})
+    members.push_back(primitive_of(type, consent(), kHeartbeat));
+  for (const char* unit : {"lxc@db.service", "systemd-nspawn@db", "zfs-import-cache", "tgt"})
+    members.push_back(primitive_of(unit, consent(), "class='systemd'"));
+  members.push_back(primitive_of("VirtualDomain", consent(), "class='ocf' provider='site'"));
+  members.push_back(primitive_of("own", consent() + pair_in("meta", "allow-migrate"),
+                                 "class='ocf' provider='site'"));
+  for (const std::string& member : members) {
+    for (const cib::WitnessScope& scope : {scope_with(member), scope_with("", clone_of(member))}) {
+      ASSERT_EQ(scope.uncovered.size(), 1U) << member;
+      EXPECT_FALSE(scope.uncovered[0].needs_only_consent) << member;
+    }
+  }
+}
+
+TEST(WitnessScope, NeedsNoConsent_ForAResourceThatSharesNoData) {
+  const std::string ping = primitive_of("ping", "", "class='ocf' provider='pacemaker'");
+  const std::string nginx = primitive_of("nginx", "", "class='systemd'");
+  EXPECT_TRUE(scope_with("", clone_of(ping)).uncovered.empty());
+  EXPECT_TRUE(scope_with("", clone_of(nginx)).uncovered.empty());
+  EXPECT_TRUE(scope_with(primitive_of("MailTo", "", kHeartbeat)).uncovered.empty());
+  for (const std::string& inside :
+       {pair_in("meta", "clone-max", "1") + nginx, pair_in("meta", "globally-unique") + nginx,
+        primitive_of("ping", "", "class='ocf' provider='site'"),
+        primitive_of("nginx", pair_in("meta", "writes-only-to-mirror", "false"), kHeartbeat)}) {
+    EXPECT_EQ(scope_with("", clone_of(inside)).uncovered.size(), 1U) << inside;
+  }
+}
+
 }  // namespace
 }  // namespace systole::witness
