@@ -10,7 +10,7 @@ from pathlib import Path
 
 FOLDER = Path(__file__).parent
 OPTION = re.compile(r"\b(?:(?:BUG|LIMIT|REACH)_\w+|TWO_NODE|ARBITER|REMOTE|RIGHTS|SILENT|LOSSLESS"
-                    r"|REPLACEMENT|LATE_ANSWERS|DISK_FAULTS)\b")
+                    r"|REPLACEMENT|UPGRADE|DISK_FAULTS)\b")
 MEMORY_MB = 4000
 
 

@@ -1,17 +1,20 @@
-/* Which node may go on alone (rules 1 to 3 and 5 in doc/internals/witness.md).
+/* One exclusive right, such as the right to write to a mirror alone (rules 1 to 3 in
+   doc/internals/witness.md). The rights of a cluster do not depend on each other.
 
-   There is no clock. A node may want to be sole at any time, and may boot between any two steps.
+   There is no clock. A node may want the right at any time, and may boot between any two steps.
    Messages, writes to the witness, their results and writes to the disk are late or lost.
    Three things must hold:
-     - at most one node is sole;
-     - a node is never sole while it lacks writes that its peer has made alone;
-     - when the faults end, both nodes become clear, and the record names nobody.
+     - at most one node owns the right;
+     - a node never owns it while it lacks writes that its peer has made alone;
+     - when the faults end, both nodes become idle, and the record names nobody.
 
    A write with an old revision has no effect. The model therefore reads the record in the step
    that sends a write, and drops all other writes when one takes effect.
 
    Options:
      REPLACEMENT  the record can be wiped, and an administrator can replace the witness
+     UPGRADE      both guards begin as release 0.5, and each is upgraded at any time. The right is
+                  then the one to everything, which is all that the record of 0.5 can store.
    doc/internals/models.md explains the other options. */
 
 #define self _pid
@@ -26,23 +29,32 @@
 #define OLD 1
 #define PRESENT 2
 
+/* Tenure */
+#define UNSETTLED 0
+#define IDLE 1
+#define ASKING 2
+#define PROMISED 3
+#define RECORDED 4
+
 byte record = NOBODY;
 bool stale[2];                   /* the truth: the peer has written alone */
 bool taking[2], giving[2];       /* such a write is on its way, and has the present revision */
 bool awaited[2], acknowledged[2];
 
-/* BootMemory and Promises. */
-bool holds[2], requests[2], granted[2], owed[2], unsettled[2];
-byte waiver[2], saved_waiver[2];
-/* What an unsettled node has seen at any time since its boot. */
-bool saw_other_name[2], saw_no_waiver[2];
+byte tenure[2];
+byte promise[2], saved_promise[2];
+
+/* Release 0.5 also became idle without a resync: if it had written nothing since it was idle, or if
+   neither the record nor its peer named it after a boot. */
+bool is_old[2] = UPGRADE;
+bool owes_nothing[2], saw_other_name[2], saw_no_promise[2], knows_no_past[2] = UPGRADE;
 
 /* The message that is on its way from each node is a set of these flags. */
-#define IS_CLEAR 1
+#define IS_IDLE 1
 #define OLD_REQUEST 2
 #define REQUEST 4
 #define GRANTS 8
-#define HAS_NOT_WAIVED 16
+#define HAS_NOT_PROMISED 16
 byte sent[2];
 
 /* The replacement. A node with the new id finds no record until the command has created it. */
@@ -50,12 +62,12 @@ bool has_new_id[2], checked[2];
 
 hidden byte i, each, rounds, message;
 
-#define sole(n) (holds[n] || granted[n])
-#define owes(n) (owed[n] || unsettled[n])
-#define clear(n) (!sole(n) && (!owes(n) || BUG_DEBTOR_IS_CLEAR) && (!requests[n] || BUG_REQUESTER_IS_CLEAR))
-#define bound(n) (waiver[n] || saved_waiver[n] && !BUG_WAIVER_ENDS_BEFORE_ERASURE)
+#define owns(n) (tenure[n] >= PROMISED)
+#define idle(n) (tenure[n] == IDLE)
+#define bound(n) (promise[n] || is_old[n] && saved_promise[n])
 #define reads(n) (record != MISSING && !has_new_id[n])
-#define may_give_back(n) (reads(n) && clear(n) && (record == n || BUG_ANYONE_GIVES_BACK))
+#define may_give_back(n) (reads(n) && idle(n) && (record == n || BUG_ANYONE_GIVES_BACK))
+#define may_promise(n) (idle(n) || is_old[n] && promise[n] || BUG_UNSETTLED_PROMISES && tenure[n] == UNSETTLED)
 
 inline store(name) {
   record = name;
@@ -66,91 +78,98 @@ inline store(name) {
 
 inline ignore_result(n) { awaited[n] = false; acknowledged[n] = false }
 
-inline settle(n) { unsettled[n] = false; saw_other_name[n] = false; saw_no_waiver[n] = false }
+inline forget_past(n) { knows_no_past[n] = false; saw_other_name[n] = false; saw_no_promise[n] = false }
 
-inline end_request(n) {
-  requests[n] = false; granted[n] = false;
-  WHEN(waiver[1 - n]) waiver[1 - n] = OLD END_WHEN;
-  WHEN(saved_waiver[1 - n]) saved_waiver[1 - n] = OLD END_WHEN;
+/* The token of the request ends with it. */
+inline become(n, next) {
+  tenure[n] = next;
+  WHEN(promise[1 - n]) promise[1 - n] = OLD END_WHEN;
+  WHEN(saved_promise[1 - n]) saved_promise[1 - n] = OLD END_WHEN;
   WHEN(sent[n] & REQUEST) sent[n] = sent[n] & ~REQUEST | OLD_REQUEST END_WHEN;
   WHEN(!BUG_OLD_GRANT_COUNTS) sent[1 - n] = sent[1 - n] & ~GRANTS END_WHEN
 }
 
 inline compose(n) {
-  message = (clear(n) -> IS_CLEAR : 0) | (requests[n] -> REQUEST : 0) |
-            (waiver[n] == PRESENT && (saved_waiver[n] == PRESENT || BUG_GRANT_BEFORE_SAVE) -> GRANTS : 0) |
-            (!waiver[n] -> HAS_NOT_WAIVED : 0)
+  message = (idle(n) || BUG_BOOT_RELEASES_PEER && tenure[n] == UNSETTLED -> IS_IDLE : 0) |
+            (tenure[n] == ASKING && !bound(n) || tenure[n] == PROMISED -> REQUEST : 0) |
+            (promise[n] == PRESENT && (saved_promise[n] == PRESENT || BUG_GRANT_BEFORE_SAVE) -> GRANTS : 0) |
+            (UPGRADE && !promise[n] -> HAS_NOT_PROMISED : 0)
 }
 
 inline dequeue(n) { message = sent[n]; sent[n] = 0 }
 
-/* Guard::follow_waivers */
+/* Rights::hear */
 inline receive(n) {
-  WHEN(requests[n] && (message & GRANTS)) granted[n] = true END_WHEN;
-  WHEN(message & IS_CLEAR) waiver[n] = NONE END_WHEN;
-  WHEN((message & (REQUEST | OLD_REQUEST)) && (waiver[n] || clear(n)))
-    waiver[n] = (message & REQUEST -> PRESENT : OLD);
-    WHEN(!BUG_RESULT_OUTLASTS_WAIVER) ignore_result(n) END_WHEN
+  WHEN(message & IS_IDLE) promise[n] = NONE END_WHEN;
+  WHEN(tenure[n] == ASKING && (message & GRANTS)) tenure[n] = PROMISED END_WHEN;
+  WHEN((message & (REQUEST | OLD_REQUEST)) && may_promise(n))
+    promise[n] = (message & REQUEST -> PRESENT : OLD);
+    WHEN(!BUG_RESULT_OUTLASTS_PROMISE) ignore_result(n) END_WHEN
   END_WHEN;
-  WHEN(unsettled[n] && (message & HAS_NOT_WAIVED)) saw_no_waiver[n] = true END_WHEN
+  WHEN(knows_no_past[n] && (message & HAS_NOT_PROMISED)) saw_no_promise[n] = true END_WHEN
 }
 
-inline stop_wanting(n) {
-  WHEN(!owes(n)) holds[n] = false; granted[n] = false END_WHEN;
-  WHEN(!granted[n] && !BUG_REQUEST_STAYS) end_request(n) END_WHEN
+inline see_copies_in_sync(n) {
+  stale[0] = false; stale[1] = false; forget_past(n); owes_nothing[n] = is_old[n]; become(n, IDLE)
 }
-
-inline see_mirrors_current(n) { stale[0] = false; stale[1] = false; owed[n] = false; settle(n) }
 
 inline boot(n) {
-  holds[n] = false; owed[n] = false; end_request(n); ignore_result(n);
-  waiver[n] = saved_waiver[n];
-  settle(n); unsettled[n] = !BUG_BOOT_ENDS_DEBTS
+  become(n, (BUG_BOOT_IS_IDLE -> IDLE : UNSETTLED)); ignore_result(n);
+  promise[n] = saved_promise[n];
+  forget_past(n); knows_no_past[n] = is_old[n]; owes_nothing[n] = false
 }
 
-/* The nodes are together, and neither wants to be sole. This must work from every state. */
+/* The nodes are together, and neither wants the right. This must work from every state. */
 inline recover() {
   for (rounds : 0 .. 1) {
     for (each : 0 .. 1) {
-      ignore_result(each); see_mirrors_current(each); stop_wanting(each);
+      ignore_result(each); see_copies_in_sync(each);
       if :: rounds == 0 -> dequeue(1 - each) :: else -> compose(1 - each) fi;
-      receive(each); saved_waiver[each] = waiver[each];
+      WHEN(BUG_PROMISE_STAYS) message = message & ~IS_IDLE END_WHEN;
+      receive(each); saved_promise[each] = promise[each];
       WHEN(may_give_back(each)) store(NOBODY) END_WHEN
     }
   };
-  for (each : 0 .. 1) { assert(clear(each) && !bound(each) && !(reads(each) && record == each)) }; skip
+  for (each : 0 .. 1) { assert(idle(each) && !bound(each) && !(reads(each) && record == each)) }; skip
 }
 
 active [2] proctype guard() {
 end:
   do
-  :: d_step { sole(self) ->
-       assert(!sole(peer) && !stale[self]);
-       assert(!(REACH_LONE_BOOT && holds[self] && unsettled[self] && stale[peer]));
-       assert(!(REACH_WAIVER_WITHOUT_RECORD && granted[self] && record == MISSING));
-       printf("node %d writes alone\n", self); owed[self] = !unsettled[self]; stale[peer] = true }
+  :: d_step { owns(self) ->
+       assert(!owns(peer) && !stale[self]);
+       assert(!(REACH_LONE_BOOT && tenure[self] == RECORDED && tenure[peer] == UNSETTLED && stale[peer]));
+       assert(!(REACH_PROMISE_WITHOUT_RECORD && tenure[self] == PROMISED && record == MISSING));
+       assert(!(REACH_PROMISE_OF_OLD_PEER && tenure[self] == PROMISED && !is_old[self] && is_old[peer]));
+       printf("node %d writes alone\n", self); stale[peer] = true; owes_nothing[self] = false }
   :: d_step { printf("node %d boots\n", self); boot(self) }
   :: d_step { self == 0 -> printf("the faults end\n"); recover() }
 
+  /* Wishes */
+  :: d_step { tenure[self] <= IDLE -> printf("node %d wants the right\n", self); tenure[self] = ASKING }
+  :: d_step { tenure[self] == ASKING -> printf("the wish of node %d ends\n", self); become(self, UNSETTLED) }
+  :: d_step { !idle(self) -> printf("node %d sees both copies in sync\n", self); see_copies_in_sync(self) }
+
   /* The record */
-  :: d_step { reads(self) && !holds[self] && !acknowledged[self] &&
-              (granted[self] || record != peer && (!bound(self) || BUG_WAIVED_NODE_TAKES)) ->
+  :: d_step { reads(self) && !acknowledged[self] &&
+              (tenure[self] == PROMISED ||
+               tenure[self] == ASKING && record != peer && (!bound(self) || BUG_BOUND_NODE_TAKES)) ->
        printf("node %d sends its name\n", self); taking[self] = true; awaited[self] = true }
   :: d_step { taking[self] -> printf("the record names node %d\n", self);
        acknowledged[self] = awaited[self]; awaited[self] = false; taking[self] = false; store(self) }
-  :: d_step { acknowledged[self] || BUG_READ_IS_ENOUGH && record == self && !bound(self) ->
+  :: d_step { acknowledged[self] || BUG_READ_IS_ENOUGH && record == self ->
        printf("node %d gets the result\n", self); acknowledged[self] = false;
-       holds[self] = !waiver[self] || BUG_WAIVED_NODE_TAKES }
+       WHEN((tenure[self] == ASKING || tenure[self] == PROMISED) && (!bound(self) || BUG_BOUND_NODE_TAKES))
+         become(self, RECORDED)
+       END_WHEN }
   :: d_step { acknowledged[self] -> printf("the call of node %d times out\n", self); ignore_result(self) }
-  :: d_step { may_give_back(self) || BUG_SOLE_WHILE_GIVING_BACK && holds[self] && !owes(self) ->
+  :: d_step { may_give_back(self) || BUG_OWNER_GIVES_BACK && tenure[self] == RECORDED && !stale[peer] ->
        printf("node %d sends \"nobody\"\n", self); ignore_result(self); giving[self] = true }
   :: d_step { giving[self] -> printf("the record names nobody\n"); giving[self] = false; store(NOBODY) }
 
-  /* Waivers */
-  :: d_step { !sole(self) && !bound(self) && !requests[self] ->
-       printf("node %d wants a waiver\n", self); requests[self] = true }
-  :: d_step { saved_waiver[self] != waiver[self] ->
-       printf("node %d saves its promises\n", self); saved_waiver[self] = waiver[self] }
+  /* Promises */
+  :: d_step { saved_promise[self] != promise[self] ->
+       printf("node %d saves its promises\n", self); saved_promise[self] = promise[self] }
   /* A message that is lost is one that was not sent. */
   :: d_step { !sent[self] -> compose(self); printf("node %d sends flags %d\n", self, message); sent[self] = message }
   :: d_step { dequeue(peer); printf("node %d receives flags %d\n", self, message); receive(self) }
@@ -158,23 +177,29 @@ end:
   :: d_step { compose(peer); printf("node %d receives flags %d early\n", self, message); receive(self) }
 #endif
 
-  /* Debts */
-  :: d_step { owes(self) -> printf("node %d sees current mirrors\n", self); see_mirrors_current(self) }
-  :: d_step { unsettled[self] && reads(self) && record != self ->
+#if UPGRADE
+  :: d_step { is_old[self] && owes_nothing[self] && !idle(self) ->
+       printf("node %d has written nothing\n", self); become(self, IDLE) }
+  :: d_step { knows_no_past[self] && reads(self) && record != self ->
        printf("node %d reads the record\n", self); saw_other_name[self] = true }
-  :: d_step { unsettled[self] && !sole(self) && (saw_other_name[self] || BUG_SETTLES_WITHOUT_RECORD) &&
-              (saw_no_waiver[self] || BUG_SETTLES_WITHOUT_PEER) ->
-       printf("node %d concludes that it was not sole\n", self); settle(self) }
-  :: d_step { holds[self] || requests[self] -> printf("the wish of node %d ends\n", self); stop_wanting(self) }
+  :: d_step { saw_other_name[self] && saw_no_promise[self] && !owns(self) ->
+       printf("node %d concludes that it has not written alone\n", self);
+       forget_past(self); owes_nothing[self] = true }
+  /* The new guard reads the notes of the old one. */
+  :: d_step { is_old[self] -> printf("node %d is upgraded\n", self);
+       is_old[self] = false; forget_past(self); owes_nothing[self] = false; ignore_result(self);
+       WHEN(BUG_UPGRADE_FORGETS_PROMISE) promise[self] = NONE END_WHEN;
+       WHEN(!owns(self)) become(self, UNSETTLED) END_WHEN }
+#endif
 
 #if REPLACEMENT
   :: d_step { self == 0 -> printf("the record is wiped\n"); store((BUG_MISSING_IS_NOBODY -> NOBODY : MISSING)) }
   /* The command's first check may be out of date at once, so the model leaves it out. */
   :: d_step { !has_new_id[self] -> printf("node %d gets the new id\n", self);
-       has_new_id[self] = true; saw_other_name[self] = false;
+       has_new_id[self] = true;
        WHEN(!BUG_RESULT_OUTLASTS_ID) ignore_result(self) END_WHEN }
-  :: d_step { (has_new_id[0] && has_new_id[1] || BUG_ONLY_FIRST_CHECK) && clear(self) ->
-       printf("the command finds node %d clear\n", self); checked[self] = true }
+  :: d_step { (has_new_id[0] && has_new_id[1] || BUG_ONLY_FIRST_CHECK) && idle(self) ->
+       printf("the command finds node %d idle\n", self); checked[self] = true }
   :: d_step { self == 0 && checked[0] && checked[1] && has_new_id[0] && has_new_id[1] ->
        printf("the command creates the record\n");
        assert(!(REACH_NEW_RECORD && record == MISSING));
