@@ -86,7 +86,9 @@ systole_library(simulation
     witness/layout.cc
     witness/mirror_agent.cc
     witness/node.cc
+    witness/pair.cc
     witness/room.cc
+    witness/stories.cc
     witness/trial.cc
     witness/troubles.cc
   DEPS simulation_shell_parts simulation_witness_parts agents_executor_core lib_cib_model lib_history policy_core

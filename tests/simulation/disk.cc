@@ -42,6 +42,14 @@ std::optional<crmd::event::StoredCib> Disk::load() {
   return crmd::event::StoredCib{found.cib.compact(), stamp_, from_outside};
 }
 
+void Disk::wipe() {
+  files_ = {};
+  text_.clear();
+  signature_.clear();
+  saved_ = {};
+  stamp_ = {};
+}
+
 void Disk::persist(crmd::effect::Persist request) {
   waiting_.push_back(std::move(request));
   begin_write();

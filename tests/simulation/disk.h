@@ -32,6 +32,8 @@ class Disk {
 
   void end_process();
   void lose_power() { files_.lose_power(world_); }
+  /// The machine must be off.
+  void wipe();
 
   bool busy() const { return writing_; }
   /// The text of cib.xml.

@@ -2,6 +2,8 @@
 
 #include <array>
 #include <functional>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -10,25 +12,39 @@
 
 namespace systole::simulation {
 
-/// One resource of DRBD 8.4 with protocol C and `fencing resource-and-stonith`, on disks that do
-/// not fail. It also judges the data: it numbers the completed writes, and knows what each copy
-/// has.
+/// One resource of DRBD 8.4 with protocol C and `fencing resource-and-stonith`. It also judges the
+/// data: each completed write has a block of its own, and the model knows which blocks each disk
+/// lacks. Like DRBD, its resyncs follow the metadata and never that knowledge.
 class DrbdModel {
  public:
-  struct Side {
-    // On the disk. So are the two disk states below kConsistent in `state`.
-    std::uint64_t last_write = 0;
+  struct Disk {
+    std::set<std::uint64_t> missing;  ///< the truth
+    std::set<std::uint64_t> bitmap;   ///< the blocks that the next resync copies
+    std::uint64_t resyncs = 0;        ///< stands for the history of DRBD's generations
     bool has_new_generation = false;
     bool has_changes = false;  ///< in that generation
     bool is_crashed_primary = false;
-
+    /// The flags for the next attach. They are out of date while the disk is attached.
+    mirror::DiskState state = mirror::DiskState::kConsistent;
+    bool is_peer_outdated = false;
+  };
+  struct Snapshot {
+    Disk disk;
+    std::uint64_t completed_writes = 0;
+  };
+  struct Side {
+    Disk disk;
+    Spell failed_disk;
     bool is_up = false;
-    mirror::DrbdState state{.disk = mirror::DiskState::kConsistent};
+    mirror::DrbdState state;
     mirror::DrbdEvents events;
+    std::uint64_t writes = 0;  ///< the kernel's counter
     bool runs_handler = false;
     Microseconds link_timeout{};
     Task on_change;
     std::function<mirror::Answer()> ask_handler;
+
+    bool has_disk() const { return state.disk != mirror::DiskState::kDiskless; }
   };
 
   DrbdModel(Room& room, std::string name)
@@ -48,19 +64,34 @@ class DrbdModel {
   bool demote(std::size_t side);
 
   bool can_write(std::size_t side) const;
+  /// Every request fails at once, because neither disk is within reach.
+  bool fails_requests(std::size_t side) const;
   /// Does nothing unless the write can complete.
   void write(std::size_t side);
 
+  Snapshot take_snapshot(std::size_t side) const;
+  /// DRBD must be down on that side.
+  void restore(std::size_t side, const Snapshot& snapshot);
+  /// A new mirror gets the name and the disks. DRBD must be down on both sides.
+  void format();
+  /// Call it when the cluster takes both copies for current.
+  void check_both_copies();
+
   Spell broken_link;
+  Spell slow_resync;
 
  private:
   bool has_path() const { return room_.nodes_can_talk() && !room_.has(broken_link); }
   bool link_works() const;
+  Disk stored_disk(std::size_t side) const;
   void changed(std::size_t side, std::string_view what);
   void lose_link(std::size_t side, mirror::Link next);
-  void outdate(std::size_t side);
+  void attach(std::size_t side);
+  void lose_disk(std::size_t side);
+  void degrade(std::size_t side, mirror::DiskState state);
   void poll_handler(std::size_t side);
   void shake_hands();
+  void connect_without_disk(std::size_t diskless);
   void establish(std::size_t side, mirror::Link link);
   void finish_resync(std::size_t source);
   void check_writer(std::size_t side);

@@ -144,7 +144,7 @@ void GuardDaemon::save() {
   if (is_saving_ || seen_.saved == guard_->promises()) return;
   is_saving_ = true;
   seen_.saved.reset();
-  const bool fails = room_.has(place_.var_full);
+  const bool fails = room_.has(place_.var_full) || room_.has(place_.var_read_only);
   const Microseconds time =
       fails ? 1s : room_.rest_of(place_.var_stalled) + world_.between(1ms, 50ms);
   process_.later(time, [this, fails, promises = guard_->promises()] {

@@ -26,6 +26,9 @@ class GuardDaemon {
   void kill();
   void lose_power();
   void set_corosync(bool runs);
+  Task take_snapshot() {
+    return [this, saved = on_disk_] { on_disk_ = saved; };
+  }
   /// `root` is null while no controller serves.
   void read_cib(xml::Element root, const cib::WitnessScope& scope);
   bool ask(model::GuardRequest request, const std::string& mirror_name = "");

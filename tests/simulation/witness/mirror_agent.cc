@@ -27,6 +27,13 @@ MirrorAgent::MirrorAgent(Room& room, std::size_t side, DrbdModel& drbd, GuardDae
   };
 }
 
+Task MirrorAgent::take_snapshot() {
+  return [this, disk = drbd_.take_snapshot(side_), was_marked = is_marked_] {
+    drbd_.restore(side_, disk);
+    is_marked_ = was_marked;
+  };
+}
+
 void MirrorAgent::read_cib(xml::Element root, const mirror::FencingFacts& facts) {
   has_cib_ = static_cast<bool>(root);
   if (!root) {
@@ -127,7 +134,9 @@ mirror::Answer MirrorAgent::step(mirror::Request request) {
 /// Returns whether the mark changes. The watcher waits for a stalled disk.
 bool MirrorAgent::store_mark(bool wanted) {
   const Room::Place& place = room_.places.at(side_);
-  if (wanted == is_marked_ || (wanted && room_.has(place.var_full))) return false;
+  if (wanted == is_marked_ || (wanted && room_.has(place.var_full)) ||
+      room_.has(place.var_read_only))
+    return false;
   if (room_.has(place.var_stalled)) watcher_.hang(room_.rest_of(place.var_stalled));
   watcher_.run([this, wanted] {
     world_.trace(settings_.node, wanted ? " marks " : " unmarks ", drbd_.name());

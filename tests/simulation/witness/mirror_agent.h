@@ -19,6 +19,12 @@ class MirrorAgent {
   Process& watcher() { return watcher_; }
   DrbdModel& drbd() { return drbd_; }
   bool is_marked() const { return is_marked_; }
+  /// This copy could take over.
+  bool is_current() const { return is_marked_ && device_.state.is_in_sync(); }
+  void consent() { step(mirror::Request::kConsent); }
+  /// What the set-up of a new mirror with this name deletes.
+  void forget() {}
+  Task take_snapshot();
   /// `root` is null while no controller serves.
   void read_cib(xml::Element root, const mirror::FencingFacts& facts);
   /// Continues an action that has run for `elapsed`. Returns nothing while it waits.

@@ -36,12 +36,6 @@ bool WitnessNode::serves(std::size_t service) {
           (services_[service].is_mounted && copies_[service].drbd().can_write(side_)));
 }
 
-bool WitnessNode::has_current_copies() {
-  return std::ranges::all_of(copies_, [this](MirrorAgent& copy) {
-    return copy.is_marked() && copy.drbd().at(side_).state.is_in_sync();
-  });
-}
-
 void WitnessNode::pause(Microseconds time) {
   room_.begin(room_.places.at(side_).paused, time);
   std::vector<Process*> all{&system_, &guard_.process(), &machine_.daemon().process(),
@@ -79,8 +73,30 @@ void WitnessNode::shut_down(Microseconds time) {
   machine_.daemon().post(crmd::event::ShutdownRequested{});
 }
 
+void WitnessNode::stop_cluster(Microseconds time) {
+  stops_only_cluster_ = true;
+  shut_down(time);
+}
+
+void WitnessNode::unblock() {
+  await_guard(GuardRequest::kOverride, 3s, [this](bool) {
+    for (MirrorAgent& copy : copies_) copy.consent();
+    machine_.fencer().confirm(room_.machine(1 - side_).name());
+  });
+}
+
+std::function<void()> WitnessNode::take_snapshot() {
+  std::vector<Task> parts{guard_.take_snapshot()};
+  for (MirrorAgent& copy : copies_) parts.push_back(copy.take_snapshot());
+  return [parts] {
+    for (const Task& restore : parts) restore();
+  };
+}
+
 void WitnessNode::on_manager_stopped() {
   await_guard(GuardRequest::kGoodbye, 3s, [this](bool) {
+    if (std::exchange(stops_only_cluster_, false))
+      return kill_corosync(std::exchange(off_time_, {}));
     system_.later(world_.between(10ms, 1s),
                   [this] { machine_.crash(std::exchange(off_time_, {}) + 5s); });
   });
@@ -104,7 +120,8 @@ void WitnessNode::on_power_loss() {
   for (Service& service : services_) {
     if (std::exchange(service, {}).runs_program) ++interruptions_;
   }
-  room_.places.at(side_).paused = {};
+  room_.places.at(side_).paused = room_.places.at(side_).var_read_only = {};
+  configuration_version_.clear();
   room_.update_network();
 }
 
@@ -146,8 +163,8 @@ void WitnessNode::read_cib() {
   is_read_due_ = false;
   const xml::Element root =
       machine_.has_controller() ? machine_.controller().document().root() : xml::Element();
-  // The trial configures the cluster once.
-  if (root && scope_.mirrors.empty()) {
+  const std::string version(root ? root.attribute_or("epoch", "") : "");
+  if (root && std::exchange(configuration_version_, version) != version) {
     scope_ = cib::read_witness_scope(root);
     fencing_ = mirror::read_fencing(root, machine_.name(), room_.machine(1 - side_).name());
   }
@@ -161,9 +178,10 @@ void WitnessNode::read_cib() {
 void WitnessNode::observe(witness::Observation& seen) {
   seen.in_kernel = std::ranges::count(services_, true, &Service::claims_address);
   if (!seen.unsynced) return;
-  seen.is_stale =
-      !scope_.has_unmirrored_service && std::ranges::none_of(copies_, &MirrorAgent::is_marked);
+  seen.is_stale = !scope_.mirrors.empty() && !scope_.has_unmirrored_service &&
+                  std::ranges::none_of(copies_, &MirrorAgent::is_marked);
   for (MirrorAgent& copy : copies_) {
+    if (std::ranges::count(scope_.mirrors, copy.drbd().name()) == 0) continue;
     const mirror::DrbdState& state = copy.drbd().at(side_).state;
     if (state.is_primary) ++seen.in_kernel;
     if (!state.is_linked() || !state.is_in_sync()) seen.unsynced->insert(copy.drbd().name());
@@ -274,7 +292,8 @@ std::optional<ExitCode> WitnessNode::act_on_mount(std::size_t service, const std
   if (action == "monitor") return is_mounted ? ExitCode::kOk : ExitCode::kNotRunning;
   if (is_mounted == (action == "start")) return ExitCode::kOk;
   if (!drbd.at(side_).state.is_primary) return ExitCode::kGenericError;
-  if (!drbd.can_write(side_)) return std::nullopt;
+  if (drbd.fails_requests(side_) && action == "start") return ExitCode::kGenericError;
+  if (!drbd.can_write(side_) && !drbd.fails_requests(side_)) return std::nullopt;
   drbd.write(side_);
   is_mounted = !is_mounted;
   return ExitCode::kOk;

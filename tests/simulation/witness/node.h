@@ -21,7 +21,7 @@ class WitnessNode : public Equipment {
   bool has_address(std::size_t service) const;
   /// A client could reach the service here, and complete a write.
   bool serves(std::size_t service);
-  bool has_current_copies();
+  MirrorAgent& copy(std::size_t service) { return copies_.at(service); }
   /// How often a running program has been stopped, also by a loss of power.
   std::uint64_t interruptions() const { return interruptions_; }
 
@@ -32,6 +32,14 @@ class WitnessNode : public Equipment {
   void kill_corosync(Microseconds time);
   void kill_watchers();
   void shut_down(Microseconds time);
+  /// Stops the cluster manager and Corosync, but not the machine.
+  void stop_cluster(Microseconds time);
+  /// What `systole cluster unblock --confirm` does on a node with quorum.
+  void unblock();
+
+  /// The result returns the disks of the mirrors and of the guard to their present state. The
+  /// machine must be off then.
+  std::function<void()> take_snapshot();
 
  private:
   struct Service {
@@ -78,12 +86,14 @@ class WitnessNode : public Equipment {
   executor::Hold hold_;
   std::deque<MirrorAgent> copies_;
   std::vector<Service> services_;
+  std::string configuration_version_;  ///< of the next two
   cib::WitnessScope scope_;
   mirror::FencingFacts fencing_;
   bool is_read_due_ = false;
   std::string published_report_;
   int stuck_looks_ = 0;
   Microseconds off_time_{};  ///< after a clean stop
+  bool stops_only_cluster_ = false;
   std::uint64_t interruptions_ = 0;
 };
 

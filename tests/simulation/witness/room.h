@@ -26,6 +26,7 @@ class Room {
     Spell unplugged;
     Spell var_stalled;
     Spell var_full;
+    Spell var_read_only;  ///< a boot ends it
   };
 
   explicit Room(Installation& installation) : at(installation), world(installation.world) {}

@@ -5,7 +5,8 @@
 namespace systole::simulation {
 
 /// Runs two nodes with mirrors and a witness: first through one fault, which the services must
-/// survive, and then through several that overlap. doc/internals/simulation.md has the promises.
+/// survive, then through a story, and then through several faults that overlap.
+/// doc/internals/simulation.md has the promises.
 Verdict run_witness_trial(const Options& options);
 
 }  // namespace systole::simulation

@@ -18,17 +18,20 @@ constexpr auto kTroubleNames = std::to_array<std::string_view>({"hang",
                                                                 "dead-corosync",
                                                                 "broken-mirror-link",
                                                                 "power-failure",
-                                                                "switch-restart",
+
                                                                 "killed-guard",
                                                                 "killed-watchers",
                                                                 "stalled-var",
                                                                 "full-var",
+                                                                "read-only-var",
+                                                                "failed-disk",
                                                                 "unreachable-witness",
                                                                 "dead-witness",
                                                                 "slow-witness",
                                                                 "full-witness",
-                                                                "wiped-witness"});
-static_assert(static_cast<std::size_t>(Trouble::kWipedWitness) + 1 == kTroubleNames.size());
+                                                                "wiped-witness",
+                                                                "switch-restart"});
+static_assert(static_cast<std::size_t>(Trouble::kSwitchRestart) + 1 == kTroubleNames.size());
 
 }  // namespace
 
@@ -85,6 +88,11 @@ void Troubles::cause(Trouble trouble, std::size_t side, Microseconds time) {
       return room_.begin(place.var_stalled, time);
     case kFullVar:
       return room_.begin(place.var_full, time);
+    case kReadOnlyVar:
+      return room_.begin(place.var_read_only, time);
+    case kFailedDisk:
+      if (world_.chance(50)) room_.begin(mirrors_.front().at(side).failed_disk, time);
+      return room_.begin(mirrors_.back().at(side).failed_disk, time);
     case kUnreachableWitness:
       return room_.begin(place.without_witness, time);
     case kDeadWitness:

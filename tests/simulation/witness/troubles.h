@@ -18,16 +18,18 @@ enum class Trouble : std::uint8_t {
   kDeadCorosync,
   kBrokenMirrorLink,
   kPowerFailure,  ///< of all three machines; one node returns early
-  kSwitchRestart,
   kKilledGuard,
   kKilledWatchers,
   kStalledVar,
   kFullVar,
+  kReadOnlyVar,
+  kFailedDisk,  ///< of a mirror; it returns with its old data
   kUnreachableWitness,
   kDeadWitness,
   kSlowWitness,
   kFullWitness,
   kWipedWitness,
+  kSwitchRestart,  ///< the only one that may stop the services while it lasts
 };
 
 /// Causes the faults of the witness trial.
