@@ -6,12 +6,15 @@
 #include <signal.h>
 #include <sys/eventfd.h>
 #include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <cstring>
+#include <map>
 #include <mutex>
 #include <utility>
 #include <vector>
@@ -25,9 +28,16 @@ using base::Errc;
 
 namespace detail {
 
+using TimerClock = std::chrono::steady_clock;
+using TimerQueue = std::multimap<TimerClock::time_point, TimerState*>;
+
 struct LoopCore {
   qb_loop_t* loop = nullptr;
   int wake_fd = -1;
+  // libqb 2.0 counts the expired timers of all loops in one static variable, so with several
+  // threads a loop can sleep past its timers. Each loop therefore has timers of its own.
+  int timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
+  TimerQueue timers;
   std::atomic<bool> stop_requested = false;
   const std::function<bool()>* until = nullptr;
   std::mutex mutex;
@@ -36,16 +46,32 @@ struct LoopCore {
   LoopCore() : loop(qb_loop_create()), wake_fd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
     CHECK(loop != nullptr);
     CHECK(wake_fd >= 0);
+    CHECK(timer_fd >= 0);
   }
   ~LoopCore() {
     qb_loop_poll_del(loop, wake_fd);
+    qb_loop_poll_del(loop, timer_fd);
     qb_loop_destroy(loop);
+    close(timer_fd);
     close(wake_fd);
   }
   LoopCore(const LoopCore&) = delete;
   LoopCore& operator=(const LoopCore&) = delete;
 
   void wake() const { eventfd_write(wake_fd, 1); }
+
+  /// To be called when the first timer has changed. This also ends the descriptor's readiness.
+  void arm_timer_fd() const {
+    itimerspec times{};
+    if (!timers.empty()) {
+      // A delay of zero would disarm it.
+      const auto delay = std::max<std::chrono::nanoseconds>(
+          timers.begin()->first - TimerClock::now(), std::chrono::nanoseconds(1));
+      const auto seconds = std::chrono::floor<std::chrono::seconds>(delay);
+      times.it_value = {seconds.count(), (delay - seconds).count()};
+    }
+    CHECK(timerfd_settime(timer_fd, 0, &times, nullptr) == 0);
+  }
 
   /// To be called after every callback.
   void dispatched() {
@@ -65,7 +91,7 @@ struct LoopCore {
 struct TimerState : std::enable_shared_from_this<TimerState> {
   std::shared_ptr<LoopCore> core;
   EventLoop::Callback callback;
-  qb_loop_timer_handle handle = 0;
+  TimerQueue::iterator place;  // while it is armed
   bool armed = false;
 };
 
@@ -110,14 +136,24 @@ Readiness from_poll(int events) {
           .error = (events & (POLLERR | POLLNVAL)) != 0};
 }
 
-void timer_fired(void* data) {
-  auto state = static_cast<detail::TimerState*>(data)->shared_from_this();
-  state->armed = false;
+/// Calls one timer, so that a chain of them cannot starve the descriptors.
+std::int32_t timer_fired(std::int32_t, std::int32_t, void* data) {
+  auto* loop = static_cast<detail::LoopCore*>(data);
+  const auto first = loop->timers.begin();
+  if (first == loop->timers.end() || first->first > detail::TimerClock::now()) {
+    loop->arm_timer_fd();
+    return 0;
+  }
+  const auto state = first->second->shared_from_this();
   const auto core = state->core;
+  state->armed = false;
+  core->timers.erase(first);
+  core->arm_timer_fd();
   // The callback may cancel or replace the timer that holds it.
   const EventLoop::Callback callback = std::move(state->callback);
   callback();
   core->dispatched();
+  return 0;
 }
 
 std::int32_t watch_ready(std::int32_t, std::int32_t events, void* data) {
@@ -175,7 +211,9 @@ void Timer::cancel() {
   if (!state_) return;
   if (state_->armed) {
     state_->armed = false;
-    qb_loop_timer_del(state_->core->loop, state_->handle);
+    const bool is_first = state_->place == state_->core->timers.begin();
+    state_->core->timers.erase(state_->place);
+    if (is_first) state_->core->arm_timer_fd();
   }
   state_.reset();
 }
@@ -215,6 +253,8 @@ EventLoop::EventLoop() : core_(std::make_shared<detail::LoopCore>()) {
   };
   CHECK(qb_loop_poll_add(core_->loop, QB_LOOP_MED, core_->wake_fd, POLLIN, core_.get(), drain) ==
         0);
+  CHECK(qb_loop_poll_add(core_->loop, QB_LOOP_MED, core_->timer_fd, POLLIN, core_.get(),
+                         timer_fired) == 0);
 }
 
 EventLoop::~EventLoop() {
@@ -261,9 +301,10 @@ Timer EventLoop::call_after(std::chrono::nanoseconds delay, Callback callback) {
   auto state = std::make_shared<detail::TimerState>();
   state->core = core_;
   state->callback = std::move(callback);
-  const auto nanoseconds = static_cast<std::uint64_t>(std::max<std::int64_t>(delay.count(), 0));
-  CHECK(qb_loop_timer_add(core_->loop, QB_LOOP_MED, nanoseconds, state.get(), timer_fired,
-                          &state->handle) == 0);
+  // The limit keeps the deadline from overflowing.
+  delay = std::clamp<std::chrono::nanoseconds>(delay, {}, std::chrono::years(100));
+  state->place = core_->timers.emplace(detail::TimerClock::now() + delay, state.get());
+  if (state->place == core_->timers.begin()) core_->arm_timer_fd();
   state->armed = true;
   return Timer(std::move(state));
 }

@@ -166,5 +166,30 @@ TEST(RunAgain, TimersThatExpiredWhenTheLoopWasStopped_FireAtOnce) {
   }
 }
 
+constexpr int kTimerCalls = 20000;
+
+struct TimerChain {
+  void call_again() {
+    if (++calls == kTimerCalls) return loop.stop();
+    timer = loop.call_after({}, [this] { call_again(); });
+  }
+
+  EventLoop loop;
+  Timer timer;
+  int calls = 0;
+};
+
+/// With libqb's timers, this test does not end.
+TEST(EventLoopTimers, KeepGoing_EachThreadHasALoop) {
+  std::vector<TimerChain> chains(4);
+  std::vector<std::thread> threads;
+  for (TimerChain& chain : chains) {
+    chain.call_again();
+    threads.emplace_back([&chain] { chain.loop.run(); });
+  }
+  for (std::thread& thread : threads) thread.join();
+  for (const TimerChain& chain : chains) EXPECT_EQ(chain.calls, kTimerCalls);
+}
+
 }  // namespace
 }  // namespace systole::daemon
