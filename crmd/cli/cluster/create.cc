@@ -39,6 +39,7 @@ class Creation {
       machines_.push_back({node, session->get()});
       sessions_.push_back(*std::move(session));
     }
+    if (auto adapted = adapt_to_processors(); !adapted) return adapted.error();
     if (auto adopted = adopt_present_conf(); !adopted) return adopted.error();
     for (machines::NewNode& machine : machines_) {
       const auto state = machines::inspect(*machine.session, text_, settings_);
@@ -83,6 +84,22 @@ class Creation {
   }
 
  private:
+  /// While Corosync forms a membership, any request of a client makes its main thread spin. At
+  /// real-time priority on a single processor, that starves the threads that it is waiting for.
+  base::Result<void> adapt_to_processors() {
+    for (const machines::NewNode& machine : machines_) {
+      const auto count = machine.session->run({{"nproc"}});
+      if (!count) return count.error();
+      if (base::trim(*count) != "1") continue;
+      auto conf = machines::ConfSection::read(text_);
+      if (!conf) return conf.error();
+      conf->section("system").set("sched_rr", "no");
+      conf->section("system").set("priority", "max");
+      text_ = conf->text();
+    }
+    return {};
+  }
+
   /// The cluster may have been tuned or extended since the same command created it.
   base::Result<void> adopt_present_conf() {
     std::string text;

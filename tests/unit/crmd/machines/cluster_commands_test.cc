@@ -35,6 +35,17 @@ TEST_F(ClusterCommands, Create) {
   expect_survives_faults(kCreate);
 }
 
+TEST_F(ClusterCommands, CreateAvoidsRealTimePriority_ANodeHasOneProcessor) {
+  host("node2").memory["one processor"] = "yes";
+  given(kCreate);
+  for (const char* node : {"node1", "node2"}) {
+    const std::string conf = host(node).text("/etc/corosync/corosync.conf");
+    EXPECT_NE(conf.find("sched_rr: no"), std::string::npos) << conf;
+    EXPECT_NE(conf.find("priority: max"), std::string::npos) << conf;
+  }
+  expect_unchanged_by(kCreate);
+}
+
 TEST_F(ClusterCommands, CreateAndTuneWithAQuorumDevice) {
   expect_survives_faults(cat(kCreate, " --qdevice node3"));
   expect_survives_faults("cluster tune --tolerate 8s --yes");

@@ -170,6 +170,9 @@ Programs all_programs() {
                   {"sh", fake_sh}};
   all["getent"] = [](const Process& process) { return printed(process.host.recall("passwd")); };
   all["systole-observer"] = fake_observer;
+  all["nproc"] = [](const Process& process) {
+    return printed(process.host.memory.contains("one processor") ? "1" : "2");
+  };
   all["stat"] = [](const Process&) { return printed("@2"); };
   for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
                            "mirror", "dpkg-query"}) {
