@@ -71,6 +71,15 @@ std::vector<std::string> witness_winners(const policy::Status& status,
   return serving.empty() ? able : serving;
 }
 
+std::string find_shared_link(const policy::Status& status) {
+  for (const policy::Node& node : status.nodes) {
+    const auto report =
+        model::parse_witness_report(node.attributes.value_or(model::kWitnessAttribute, ""));
+    if (report && !report->shared_link.empty()) return report->shared_link;
+  }
+  return "";
+}
+
 void add_witness_status(xml::Element cib, policy::view::View& view) {
   policy::view::Witness witness;
   for (const std::string_view url :

@@ -28,4 +28,7 @@ std::vector<std::string> witness_winners(const policy::Status& status,
 /// Adds the witness to a view of `cib`, if the cluster property or a node's report shows one.
 void add_witness_status(xml::Element cib, policy::view::View& view);
 
+/// The first model::WitnessReport::shared_link that a node reports; empty if there is none.
+std::string find_shared_link(const policy::Status& status);
+
 }  // namespace systole::crmd::facts

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "crmd/machines/network.h"
 #include "crmd/machines/retry.h"
 #include "crmd/machines/witness_files.h"
 #include "lib/base/install_paths.h"
@@ -59,6 +60,16 @@ base::Result<WitnessNodes> survey_witness(const std::vector<machines::Machine*>&
     nodes.push_back(*std::move(node));
   }
   return nodes;
+}
+
+base::Result<bool> has_address_of(machines::Machine& node, const std::string& host) {
+  for (const std::string& address : machines::resolve(host)) {
+    // Without a route this fails, and the test of the URL then says so.
+    const auto route = node.attempt({{"ip", "route", "get", address}});
+    if (!route) return route.error();
+    if (route->out.starts_with("local ")) return true;
+  }
+  return false;
 }
 
 base::Result<model::WitnessReport> ask_guard(machines::Machine& node) {

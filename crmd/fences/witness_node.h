@@ -32,6 +32,9 @@ std::string guard_program();
 
 base::Result<WitnessNodes> survey_witness(const std::vector<machines::Machine*>& machines);
 
+/// Whether `host` stands for one of the node's own addresses.
+base::Result<bool> has_address_of(machines::Machine& node, const std::string& host);
+
 /// Its trouble is kNoGuard if the guard does not answer.
 base::Result<model::WitnessReport> ask_guard(machines::Machine& node);
 

@@ -70,22 +70,6 @@ base::Result<void> await_fencers(const WitnessNodes& nodes,
   });
 }
 
-base::Result<void> await_marks(machines::Machine& node, const std::vector<std::string>& mirrors) {
-  return machines::retry(kFollowerPatience, [&]() -> base::Result<void> {
-    for (const std::string& mirror : mirrors) {
-      const auto mark = node.list(witness::mark_path(mirror), machines::Depth::kItself);
-      if (!mark) return mark.error();
-      if (!mark->empty()) continue;
-      return {base::Errc::kTimeout,
-              base::cat("the mirror ", mirror, " on ", node.name(),
-                        " does not follow the witness. If it is stopped, start it. If it has been "
-                        "running since before an upgrade, run: systole drain ",
-                        node.name(), " && systole resume ", node.name())};
-    }
-    return {};
-  });
-}
-
 /// The question may have been open for a long time, and the steps depend on what the nodes had.
 base::Result<void> expect_surveyed_settings(const WitnessNodes& nodes) {
   for (const WitnessNode& node : nodes) {
@@ -141,17 +125,12 @@ base::Result<void> arm_guards(const WitnessPlan& plan, bool is_replacement) {
   for (const WitnessNode& node : plan.nodes) {
     if (auto done = write_witness_settings(*node.machine, plan.settings); !done) return done;
   }
-  base::Result<void> done =
-      await_guards(plan.nodes, [&](const model::WitnessReport& report) -> std::string {
-        if (report.id != plan.settings.id || report.trouble == model::witness_trouble::kUnarmed)
-          return kSettingsUnread;
-        if (report.is_sole) return kStillAlone;
-        return is_replacement ? lack_of_clearance(report) : lack_of_peer(report);
-      });
-  for (const WitnessNode& node : plan.nodes) {
-    if (done) done = await_marks(*node.machine, plan.mirrors);
-  }
-  return done;
+  return await_guards(plan.nodes, [&](const model::WitnessReport& report) -> std::string {
+    if (report.id != plan.settings.id || report.trouble == model::witness_trouble::kUnarmed)
+      return kSettingsUnread;
+    if (report.is_sole) return kStillAlone;
+    return is_replacement ? lack_of_clearance(report) : lack_of_peer(report);
+  });
 }
 
 base::Result<void> create_record(const WitnessPlan& plan) {

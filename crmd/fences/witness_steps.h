@@ -18,7 +18,6 @@ struct WitnessPlan {
   TlsFiles tls{};
   machines::Machine* host = nullptr;  ///< null for an existing etcd
   EtcdInstance instance{};
-  std::vector<std::string> mirrors{};  ///< those that must show that they follow the witness
 };
 
 /// Everything that precedes the commit of model::kWitnessProperty. The steps refer to `plan`.

@@ -9,6 +9,8 @@
 #include "crmd/mirrors/drbd.h"
 #include "lib/base/strings.h"
 #include "lib/model/mirror_report.h"
+#include "lib/process/boot_clock.h"
+#include "lib/witness/board.h"
 #include "policy/status/node_named.h"
 
 namespace systole::crmd::mirrors {
@@ -76,6 +78,15 @@ base::Result<void> give_consent(machines::Machine& node, const LoneCopy& copy) {
 
 }  // namespace
 
+Data judge_with_witness(Data metadata, std::string_view mirror,
+                        const model::WitnessReport& report) {
+  if (metadata >= Data::kOutdated) return metadata;
+  if (!report.is_listed(mirror)) return Data::kOutdated;
+  if (report.trouble.empty()) return Data::kComplete;
+  // The peer may have been allowed to write alone since this copy last did.
+  return metadata == Data::kComplete ? Data::kWasPrimary : metadata;
+}
+
 Data judge_metadata(std::string_view identifiers) {
   // Four UUIDs come before the flags; see `drbdadm show-gi`.
   enum Flag : std::uint8_t { kIntact = 4, kUpToDate, kPrimary, kPeerOutdated = 9, kCrashedPrimary };
@@ -127,6 +138,9 @@ void LoneCopies::survey(const std::vector<std::string>& absent) {
     const corosync_conf::Node* node = opened ? (*opened)->find(name) : nullptr;
     return node != nullptr && machines::is_this_machine(*node);
   };
+  const std::optional<witness::Board> board = witness::BoardReader().read();
+  const model::WitnessReport guard =
+      board.value_or(witness::Board()).current_report(process::time_since_boot());
   for (ConfiguredMirror& mirror : find_mirrors(cib->document.root().first_child("configuration"))) {
     std::vector<std::string>& names = mirror.nodes;
     if (names.size() != 2 || change::is_disabled(mirror.primitive.parent())) continue;
@@ -141,10 +155,13 @@ void LoneCopies::survey(const std::vector<std::string>& absent) {
     if (absent.empty() ? !report.needs_consent || !is_here(names[0]) : !is_absent(names[1]))
       continue;
     LoneCopy copy{mirror.name, names[0], names[1], Data::kComplete};
-    if (!attributes.find(base::cat("master-", mirror.primitive.id())))
+    // Without a witness, the score proves a lease. With one, it only lets the cluster try.
+    if (board || !attributes.find(base::cat("master-", mirror.primitive.id())))
       copy.data = read_metadata(copy);
     // After a split brain, each copy says that the other is outdated.
     if (report.needs_consent && copy.data == Data::kComplete) copy.data = Data::kOutdated;
+    if (board && (!report.needs_consent || !guard.is_listed(mirror.name)))
+      copy.data = judge_with_witness(copy.data, mirror.name, guard);
     copies_.push_back(std::move(copy));
   }
 }
@@ -167,6 +184,17 @@ bool LoneCopies::gets_consent(const LoneCopy& copy) const {
 
 bool LoneCopies::risks_writes() const {
   return std::ranges::any_of(copies_, [&](const LoneCopy& copy) { return gets_consent(copy); });
+}
+
+base::Result<void> LoneCopies::require_all_started() const {
+  std::vector<std::string> names;
+  for (const LoneCopy& copy : copies_) {
+    if (copy.data != Data::kComplete && (is_declined_ || !gets_consent(copy)))
+      names.push_back(copy.mirror);
+  }
+  if (names.empty()) return {};
+  return {base::Errc::kUnsafe,
+          base::cat("these mirrored services stay down: ", base::join(names, ", "))};
 }
 
 base::Result<void> LoneCopies::start(machines::Runner& runner) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "crmd/machines/running_cluster.h"
+#include "lib/model/witness.h"
 
 /// The part of `cluster unblock` and `fence confirm` that starts a mirror with only one copy.
 namespace systole::crmd::mirrors {
@@ -30,6 +31,11 @@ struct LoneCopy {
 /// Judges the output of `drbdadm get-gi`.
 LoneCopy::Data judge_metadata(std::string_view identifiers);
 
+/// Beside a witness, only its list proves that a copy is complete. `report` is that of the guard on
+/// the copy's node.
+LoneCopy::Data judge_with_witness(LoneCopy::Data metadata, std::string_view mirror,
+                                  const model::WitnessReport& report);
+
 class LoneCopies {
  public:
   /// With --force, an outdated copy is started too.
@@ -51,6 +57,8 @@ class LoneCopies {
 
   /// The user has agreed, the peers are off, and the cluster has quorum.
   base::Result<void> start(machines::Runner& runner);
+  /// An error names the copies that start() leaves out, and that cannot start by themselves.
+  base::Result<void> require_all_started() const;
 
  private:
   bool gets_consent(const LoneCopy& copy) const;

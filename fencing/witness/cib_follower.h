@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "fencing/witness/core/observation.h"
 #include "fencing/witness/side_thread.h"
 #include "lib/cib/witness_scope.h"
 #include "lib/client/cib_watcher.h"
@@ -18,6 +19,8 @@ struct CibFacts {
   bool is_stopping = false;
   std::int64_t running = 0;
   cib::WitnessScope scope{};  ///< its units have their full names
+  Configuration configuration{};
+  std::vector<std::string> peer_addresses{};  ///< Corosync's links
 
   bool operator==(const CibFacts&) const = default;
 };

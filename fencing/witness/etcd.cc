@@ -8,9 +8,9 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "fencing/witness/core/messages.h"
 #include "lib/base/strings.h"
 #include "lib/model/witness.h"
+#include "lib/process/boot_clock.h"
 #include "lib/process/file.h"
 
 namespace systole::witness {
@@ -19,6 +19,10 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr std::size_t kLongestAnswer = 65536;
+/// With several members, one that hangs must not use up the time of a call.
+constexpr Milliseconds kFirstMemberTimeout{600};
+/// etcd flushes its disk for each transaction, even for one whose condition is false.
+constexpr std::chrono::minutes kTrialWriteInterval{30};
 constexpr long kHttpOk = 200;
 constexpr long kHttpUnauthorized = 401;
 constexpr long kHttpForbidden = 403;
@@ -84,7 +88,7 @@ std::string transaction_for(const RecordCall& call, const std::string& key) {
   return base::cat(R"({"compare":[{)", key, R"(,"target":"MOD","result":"EQUAL","mod_revision":")",
                    call.kind == RecordCall::Kind::kProbe ? -1 : call.revision,
                    R"("}],"success":[{"request_put":{)", key, R"(,"value":")",
-                   convert(gnutls_base64_encode2, record_text(call.holder)), R"("}},)", read,
+                   convert(gnutls_base64_encode2, to_text(call.record)), R"("}},)", read,
                    R"(],"failure":[)", read, "]}");
 }
 
@@ -104,13 +108,13 @@ RecordResult parse_etcd_answer(std::string_view body) {
   const Json& response = part_of(answer, "responses");
   const Json& entry =
       part_of(response.is_null() ? answer : part_of(response, "response_range"), "kvs");
-  const auto holder = parse_record(convert(gnutls_base64_decode2, text_in(entry, "value")));
+  const auto record = parse_record(convert(gnutls_base64_decode2, text_in(entry, "value")));
   const std::int64_t revision =
       base::parse_integer<std::int64_t>(text_in(entry, "mod_revision")).value_or(0);
-  if (!holder || revision <= 0) return {.trouble = std::string(model::witness_trouble::kMissing)};
+  if (!record || revision <= 0) return {.trouble = std::string(model::witness_trouble::kMissing)};
   const Json& succeeded = part_of(answer, "succeeded");
   return {.was_written = succeeded.is_boolean() && succeeded.get<bool>(),
-          .holder = *holder,
+          .record = *record,
           .revision = revision};
 }
 
@@ -122,7 +126,6 @@ Etcd::Etcd(Settings settings)
   curl_easy_setopt(curl, CURLOPT_PROXY, "");
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(kCallTimeout.count()));
   curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_answer);
   curl_easy_setopt(curl, CURLOPT_CERTINFO, 1L);
   // A resumed session would hide a certificate that has been replaced or has expired.
@@ -140,21 +143,40 @@ Etcd::Etcd(Settings settings)
 
 RecordResult Etcd::call(const RecordCall& call) {
   const std::string key = key_member(settings_.id);
-  const auto body = call.kind == RecordCall::Kind::kRead ? post("range", "{" + key + "}")
-                                                         : post("txn", transaction_for(call, key));
+  const auto send = [&] {
+    if (call.kind == RecordCall::Kind::kProbe) return probe(key);
+    return call.kind == RecordCall::Kind::kRead ? post("kv/range", "{" + key + "}")
+                                                : post("kv/txn", transaction_for(call, key));
+  };
+  const auto body = send();
   if (!body) {
     error_ = body.error().message;
     const bool is_refused = body.error().code == base::Errc::kPermission;
     return {.trouble = std::string(is_refused ? model::witness_trouble::kRefused
-                                              : model::witness_trouble::kSilent)};
+                                              : model::witness_trouble::kSilent),
+            .was_reached = was_reached_};
   }
   RecordResult result = parse_etcd_answer(*body);
   error_ = result.trouble.empty() ? "" : "the answer of the witness has no valid record";
   return result;
 }
 
+/// A full etcd says so in its status, which costs no write. Only a transaction shows a slow disk or
+/// a missing permission.
+base::Result<std::string> Etcd::probe(const std::string& key) {
+  if (process::time_since_boot() < next_trial_write_) {
+    // Somebody else's etcd may refuse this request.
+    const auto status = post("maintenance/status", "{}");
+    if (!status || status->find("NOSPACE") == std::string::npos)
+      return post("kv/range", "{" + key + "}");
+  }
+  auto body = post("kv/txn", transaction_for({.kind = RecordCall::Kind::kProbe}, key));
+  next_trial_write_ = body ? process::time_since_boot() + kTrialWriteInterval : Milliseconds();
+  return body;
+}
+
 base::Result<void> Etcd::erase() {
-  const auto body = post("deleterange", "{" + key_member(settings_.id) + "}");
+  const auto body = post("kv/deleterange", "{" + key_member(settings_.id) + "}");
   return body ? base::Result<void>() : body.error();
 }
 
@@ -165,12 +187,27 @@ std::optional<std::int64_t> Etcd::expires() const {
 base::Result<std::string> Etcd::post(std::string_view method, const std::string& body) {
   if (settings_.urls.empty())
     return {base::Errc::kInvalidArgument, "the settings of the witness have no URL"};
+  was_reached_ = false;
+  if (settings_.urls.size() == 1) return post_once(method, body, kCallTimeout);
+  auto answer = post_once(method, body, kFirstMemberTimeout);
+  if (answer) return answer;
+  // If the first write takes effect after all, the condition of the second one fails.
+  answer = post_once(method, body, kCallTimeout - kFirstMemberTimeout);
+  curl_off_t connect_time = 0;
+  curl_easy_getinfo(curl_.get(), CURLINFO_CONNECT_TIME_T, &connect_time);
+  was_reached_ = connect_time > 0;
+  return answer;
+}
+
+base::Result<std::string> Etcd::post_once(std::string_view method, const std::string& body,
+                                          Milliseconds timeout) {
   const std::string& url = settings_.urls[url_ % settings_.urls.size()];
   CURL* curl = curl_.get();
+  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(timeout.count()));
   std::string answer;
   std::array<char, CURL_ERROR_SIZE> detail{};
   curl_easy_setopt(curl, CURLOPT_URL,
-                   base::cat(url, url.ends_with('/') ? "" : "/", "v3/kv/", method).c_str());
+                   base::cat(url, url.ends_with('/') ? "" : "/", "v3/", method).c_str());
   curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body.c_str());
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, &answer);
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());

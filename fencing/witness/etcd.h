@@ -11,7 +11,7 @@
 namespace systole::witness {
 
 /// The record in etcd, through the JSON gateway of its version 3 API. Each call blocks for at most
-/// kCallTimeout, and the call after a failure goes to the next URL.
+/// kCallTimeout, and a probe for twice that. After a failure it goes on to the next URL.
 class Etcd {
  public:
   explicit Etcd(Settings settings);
@@ -29,11 +29,16 @@ class Etcd {
 
  private:
   base::Result<std::string> post(std::string_view method, const std::string& body);
+  base::Result<std::string> post_once(std::string_view method, const std::string& body,
+                                      Milliseconds timeout);
+  base::Result<std::string> probe(const std::string& key);
   void note_connection();
 
   Settings settings_;
   std::unique_ptr<void, void (*)(void*)> curl_;
   std::size_t url_ = 0;
+  bool was_reached_ = false;  ///< see RecordResult
+  Milliseconds next_trial_write_{};
   std::string error_;
   std::string local_address_;
   std::optional<std::int64_t> own_end_;

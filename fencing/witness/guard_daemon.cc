@@ -7,7 +7,6 @@
 #include <random>
 
 #include "agents/native/mirror/control/settings.h"
-#include "agents/native/mirror/core/drbd_state.h"
 #include "fencing/witness/cib_follower.h"
 #include "fencing/witness/core/guard.h"
 #include "fencing/witness/etcd.h"
@@ -15,6 +14,7 @@
 #include "fencing/witness/guard_files.h"
 #include "fencing/witness/leased_addresses.h"
 #include "fencing/witness/peer_link.h"
+#include "fencing/witness/shared_link.h"
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/daemon/log_sink.h"
@@ -38,6 +38,7 @@ using process::time_since_boot;
 constexpr Milliseconds kLogFlushTime{100};
 constexpr Milliseconds kSlowTick{2000};
 constexpr int kSlowTicksOfHeldStop = 5;
+constexpr const char* kCgroupRoot = "/sys/fs/cgroup";
 
 /// What the next guard needs if it starts while Corosync and the controller are stopped.
 struct NodeWords {
@@ -71,20 +72,20 @@ std::string agents_state_directory() {
   return given != nullptr && *given != 0 ? given : "/run/resource-agents";
 }
 
-void observe_mirrors(std::vector<std::string> mirrors, std::string_view owed, Observation& seen) {
-  // The guard's copy of the CIB may lack a mirror that already runs.
-  for (const std::string& name : list_of(owed)) {
-    if (std::ranges::count(mirrors, name) == 0 && mirror::read_settings(name))
-      mirrors.push_back(name);
+void observe_mirrors(const Tenures& tenures, Observation& seen) {
+  std::vector<std::string> mirrors = seen.configuration.mirrors;
+  // The CIB may be out of reach, or may lack a mirror that already runs.
+  for (const auto& each : tenures.of) {
+    const std::string_view name = mirror_of_right(each.first);
+    if (!name.empty() && std::ranges::count(mirrors, name) == 0) mirrors.emplace_back(name);
   }
-  std::set<std::string>& unsynced = seen.unsynced.emplace();
   const std::string text = mirrors.empty() ? "" : process::read_file("/proc/drbd").value_or("");
   for (const std::string& name : mirrors) {
     const std::int64_t minor = mirror::read_settings(name).value_or({}).minor.value_or(-1);
-    const mirror::DrbdState drbd =
-        mirror::parse_proc_drbd(text, minor).value_or(mirror::DrbdState());
-    if (drbd.is_primary) ++seen.in_kernel;
-    if (!drbd.is_linked() || !drbd.is_in_sync()) unsynced.insert(name);
+    const std::optional<model::DrbdState> drbd = model::parse_proc_drbd(text, minor);
+    if (!drbd) continue;
+    if (drbd->is_primary) ++seen.in_kernel;
+    seen.copies.emplace(name, copy_state_of(*drbd));
   }
 }
 
@@ -99,6 +100,10 @@ void log_changes(const model::WitnessReport& before, const model::WitnessReport&
   if (before.holder != after.holder)
     base::log(LogLevel::kNotice, "the record names ",
               after.holder.empty() ? "nobody" : after.holder);
+  if (before.unlisted != after.unlisted) {
+    base::log(LogLevel::kNotice, "the copies on this node that are not listed as current: ",
+              after.unlisted.empty() ? "none" : after.unlisted);
+  }
   if (before.is_sole != after.is_sole)
     base::log(LogLevel::kNotice,
               after.is_sole ? "this node may go on alone" : "this node no longer goes on alone");
@@ -169,8 +174,10 @@ class GuardDaemon {
   bool step(const Event& event) {
     // A node that leaves must not take the record for an address that has just been stopped.
     if (const auto* asked = std::get_if<Asked>(&event);
-        asked != nullptr && asked->request == model::GuardRequest::kGoodbye)
+        asked != nullptr && asked->request == model::GuardRequest::kGoodbye) {
       enforce();
+      count_units();
+    }
     const Observation seen = observe();
     const Decision decision = guard_.step(seen, event);
     if (decision.must_reset) reset();
@@ -180,19 +187,22 @@ class GuardDaemon {
     const Milliseconds old_end = std::exchange(board_.lease_end, decision.lease_end);
     if (!Board{.lease_end = old_end}.has_lease(seen.now) && board_.has_lease(seen.now))
       ++board_.lapses;
-    board_.is_armed = seen.is_armed;
+    const bool needed_lease = std::exchange(board_.is_armed, decision.needs_lease);
     board_.is_active = decision.is_active;
     if (decision.message && !decision.message->accepts.empty())
       board_.last_fencing = decision.message->accepts;
     board_.report = decision.report;
     board_.report.expires = connection_.expires;
+    board_.report.shared_link = shared_link_;
     // The executor sees a new lease only when the services work again.
-    if (old_end != decision.lease_end || std::holds_alternative<Tick>(event)) enforce();
+    if (old_end != decision.lease_end || needed_lease != decision.needs_lease ||
+        std::holds_alternative<Tick>(event))
+      enforce();
     publish();
     if (decision.call) call(*decision.call);
     peer_.set_needed(facts_.has_manager || decision.is_active);
     if (decision.message) peer_.send(*decision.message);
-    files_.follow(guard_.promises(), facts_.scope.mirrors);
+    files_.follow(guard_.promises());
     if (files_.is_removed() && addresses_.count() == 0 && frozen_.empty()) retire();
     return decision.says_yes;
   }
@@ -205,11 +215,20 @@ class GuardDaemon {
     step(Tick{});
     if (time_since_boot() < next_slow_tick_) return;
     next_slow_tick_ = time_since_boot() + kSlowTick;
+    count_units();
+    shared_link_ = find_shared_link(socket_, uplink_, facts_.peer_addresses, addresses_.links());
     held_stop_ticks_ = board_.report.is_held && facts_.is_stopping ? held_stop_ticks_ + 1 : 0;
     if (held_stop_ticks_ == kSlowTicksOfHeldStop) systemd_thread_.loop().post(force_shutdown);
     // A paused node answers old ARP requests as it resumes, before its kernel removes the address.
     if (!guard_.promises().deposed.empty()) addresses_.announce_again();
     systemd_thread_.loop().post([] { daemon::notify_service_manager("WATCHDOG=1"); });
+  }
+
+  /// Services that outlive the cluster manager, as in maintenance, need not have a leased address.
+  void count_units() {
+    running_units_ = facts_.has_manager && !facts_.is_stopping
+                         ? 0
+                         : find_unit_groups(kCgroupRoot, facts_.scope.units).size();
   }
 
   void on_members(const std::string& name, std::optional<bool> is_peer_member) {
@@ -220,13 +239,11 @@ class GuardDaemon {
 
   void on_cib(const CibFacts& facts) {
     facts_ = facts;
-    has_read_cib_ = true;
     board_.exempt = facts.scope.exempt;
     step(Tick{});
   }
 
   Observation observe() const {
-    const cib::WitnessScope& scope = facts_.scope;
     Observation seen{.name = name_,
                      .id = files_.settings().id,
                      .is_armed = !files_.settings().urls.empty() && !files_.is_removed(),
@@ -234,11 +251,11 @@ class GuardDaemon {
                      .is_peer_member = is_peer_member_,
                      .has_manager = facts_.has_manager,
                      .is_drained = facts_.is_drained,
-                     .is_stale = !files_.has_any_mark() && !scope.has_unmirrored_service,
                      .running = facts_.running,
-                     .in_kernel = static_cast<std::int64_t>(addresses_.count()),
+                     .in_kernel = static_cast<std::int64_t>(addresses_.count() + running_units_),
+                     .configuration = facts_.configuration,
                      .saved = files_.saved()};
-    if (has_read_cib_) observe_mirrors(scope.mirrors, guard_.memory().owed, seen);
+    observe_mirrors(guard_.memory().tenures, seen);
     seen.now = time_since_boot();
     return seen;
   }
@@ -257,7 +274,7 @@ class GuardDaemon {
       return;
     }
     // This is repeated, because a start may have been under way.
-    for (const std::string& group : find_unit_groups("/sys/fs/cgroup", facts_.scope.units)) {
+    for (const std::string& group : find_unit_groups(kCgroupRoot, facts_.scope.units)) {
       if (std::ranges::count(frozen_, group) == 0) frozen_.push_back(group);
     }
     // The next guard must know what to thaw.
@@ -328,7 +345,8 @@ class GuardDaemon {
   std::string name_;
   std::optional<bool> is_peer_member_;
   CibFacts facts_;
-  bool has_read_cib_ = false;
+  std::size_t running_units_ = 0;
+  std::string shared_link_;
   Connection connection_;
   bool has_called_ = false;
   model::WitnessReport logged_;
@@ -357,7 +375,6 @@ base::Error run_guard() {
       socket ? process::listen_for_questions(std::string(kGuardSocket)) : socket.error();
   if (!requests) return requests.error();
   daemon::EventLoop loop;
-  const LoopWaker waker(loop, kGuardTick);
   std::unique_ptr<GuardDaemon> guard;
   const auto watch = loop.watch(requests->get(), {.readable = true}, [&](auto) {
     serve_request(requests->get(), [&](model::GuardRequest request, std::string_view mirror) {

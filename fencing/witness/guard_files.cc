@@ -1,7 +1,5 @@
 #include "fencing/witness/guard_files.h"
 
-#include <unistd.h>
-#include <algorithm>
 #include <filesystem>
 
 #include "lib/base/log.h"
@@ -33,20 +31,19 @@ base::Result<Promises> read_promises() {
   return {base::Errc::kVersion, promises_path() + " is damaged, or has a later format"};
 }
 
-void GuardFiles::follow(const Promises& promises, const std::vector<std::string>& mirrors) {
+void GuardFiles::follow(const Promises& promises) {
   const auto now = process::time_since_boot();
   const bool is_urgent = saved_ && saved_ != promises;
   if (is_busy_ || is_removed_ || (now < next_job_ && !is_urgent)) return;
   is_busy_ = true;
   next_job_ = now + std::chrono::seconds(1);
   if (is_urgent) saved_.reset();
-  thread_.loop().post([this, unsaved = saved_ ? std::nullopt : std::optional(promises), mirrors] {
-    main_.post([this, findings = work(unsaved, mirrors)] { take(findings); });
+  thread_.loop().post([this, unsaved = saved_ ? std::nullopt : std::optional(promises)] {
+    main_.post([this, findings = work(unsaved)] { take(findings); });
   });
 }
 
-GuardFiles::Findings GuardFiles::work(const std::optional<Promises>& promises,
-                                      const std::vector<std::string>& mirrors) {
+GuardFiles::Findings GuardFiles::work(const std::optional<Promises>& promises) {
   Findings findings;
   if (!is_configured()) {
     std::error_code ignored;
@@ -60,10 +57,6 @@ GuardFiles::Findings GuardFiles::work(const std::optional<Promises>& promises,
       promises ? store_state(promises_path(), to_text(*promises) + "\n") : base::Result<void>();
   if (stored) findings.saved = promises;
   if (!stored || !settings) findings.error = (stored ? settings.error() : stored.error()).message;
-  findings.has_any_mark =
-      mirrors.empty() || std::ranges::any_of(mirrors, [](const std::string& mirror) {
-        return access(mark_path(mirror).c_str(), F_OK) == 0;
-      });
   return findings;
 }
 
@@ -72,7 +65,6 @@ void GuardFiles::take(const Findings& findings) {
   if (findings.saved) saved_ = findings.saved;
   if (findings.settings) settings_ = *findings.settings;
   is_removed_ = findings.is_removed;
-  has_any_mark_ = findings.has_any_mark;
   if (std::exchange(error_, findings.error) != findings.error && !error_.empty())
     base::log(base::LogLevel::kError, error_);
   changed_();

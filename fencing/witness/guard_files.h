@@ -3,7 +3,6 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "fencing/witness/core/memory.h"
 #include "fencing/witness/side_thread.h"
@@ -27,14 +26,13 @@ class GuardFiles {
         settings_(std::move(settings)),
         saved_(std::move(saved)) {}
 
-  /// Call it in each step. It saves the promises, and reads the settings and the marks each second.
-  void follow(const Promises& promises, const std::vector<std::string>& mirrors);
+  /// Call it in each step. It saves the promises, and reads the settings each second.
+  void follow(const Promises& promises);
 
   /// The last valid ones.
   const Settings& settings() const { return settings_; }
   /// The settings are gone, and the state folder has been deleted.
   bool is_removed() const { return is_removed_; }
-  bool has_any_mark() const { return has_any_mark_; }
   /// See Observation::saved.
   const std::optional<Promises>& saved() const { return saved_; }
 
@@ -43,12 +41,10 @@ class GuardFiles {
     std::optional<Promises> saved;
     std::optional<Settings> settings;
     bool is_removed = false;
-    bool has_any_mark = false;
     std::string error;
   };
 
-  static Findings work(const std::optional<Promises>& promises,
-                       const std::vector<std::string>& mirrors);
+  static Findings work(const std::optional<Promises>& promises);
   void take(const Findings& findings);
 
   daemon::EventLoop& main_;
@@ -56,7 +52,6 @@ class GuardFiles {
   Settings settings_;
   std::optional<Promises> saved_;
   bool is_removed_ = false;
-  bool has_any_mark_ = true;
   bool is_busy_ = false;
   std::chrono::milliseconds next_job_{};
   std::string error_;

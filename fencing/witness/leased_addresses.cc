@@ -83,7 +83,7 @@ bool has_worked(const base::Result<void>& done) {
 
 LeasedAddresses::LeasedAddresses(netlink::Socket& socket, std::string state_directory,
                                  const std::vector<std::string>& notes)
-    : socket_(socket), state_directory_(std::move(state_directory)) {
+    : socket_(socket), state_directory_(std::move(state_directory)), routes_(socket, notes) {
   for (const std::string& note : notes) {
     const AddressWords words = model::read_words<AddressWords>(kAddressNote, kAddressFields, note)
                                    .value_or(AddressWords());
@@ -110,6 +110,14 @@ void LeasedAddresses::add_notes(std::vector<std::string>& notes) const {
          entry.broadcast ? entry.broadcast->text() : "", entry.preferred_seconds,
          leased.expires.count()}));
   }
+  routes_.add_notes(notes);
+}
+
+std::vector<int> LeasedAddresses::links() const {
+  std::vector<int> links;
+  links.reserve(leased_.size());
+  for (const Leased& leased : leased_) links.push_back(leased.entry.link);
+  return links;
 }
 
 bool LeasedAddresses::follow(const Board& board) {
@@ -120,14 +128,32 @@ bool LeasedAddresses::follow(const Board& board) {
     return std::ranges::none_of(
         claims_, [&](const Claim& claim) { return claim.has_place_of(leased.entry); });
   });
-  if (claims_.empty()) return false;
+  if (claims_.empty()) {
+    follow_routes({});
+    return false;
+  }
   const auto present = netlink::list_addresses(socket_, AF_UNSPEC);
   if (!present) return false;
+  follow_routes(*present);
   bool has_restored = false;
   for (Claim& claim : claims_) has_restored |= follow_claim(board, claim, *present, lock && read);
-  if (has_restored) has_worked(native::ip::write_claims(state_directory_, claims_));
+  if (has_restored) {
+    has_worked(native::ip::write_claims(state_directory_, claims_));
+    if (const auto restored = netlink::list_addresses(socket_, AF_UNSPEC)) follow_routes(*restored);
+  }
   if (board.has_lease(process::time_since_boot())) announce();
   return has_restored;
+}
+
+void LeasedAddresses::follow_routes(const Entries& present) {
+  Entries kept;
+  std::vector<netlink::IpAddress> expired;
+  for (const Leased& leased : leased_) {
+    const auto found = std::ranges::find(present, leased.entry.address, &InterfaceAddress::address);
+    if (found != present.end()) kept.push_back(*found);
+    if (found == present.end()) expired.push_back(leased.entry.address);
+  }
+  routes_.follow(kept, expired);
 }
 
 bool LeasedAddresses::follow_claim(const Board& board, Claim& claim, const Entries& present,

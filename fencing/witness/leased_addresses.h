@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "agents/native/ip/claims.h"
+#include "fencing/witness/saved_routes.h"
 #include "lib/netlink/socket.h"
 #include "lib/witness/board.h"
 
@@ -26,6 +27,8 @@ class LeasedAddresses {
 
   /// Includes those that have expired.
   std::size_t count() const { return leased_.size(); }
+  /// The interfaces that have them.
+  std::vector<int> links() const;
   void add_notes(std::vector<std::string>& notes) const;
 
  private:
@@ -40,12 +43,14 @@ class LeasedAddresses {
                     bool is_locked);
   void renew(Leased& leased, std::uint32_t lifetime, bool is_locked);
   bool restore(Leased& leased, native::ip::Claim& claim, std::uint32_t lifetime);
+  void follow_routes(const Entries& present);
   void announce();
 
   netlink::Socket& socket_;
   std::string state_directory_;
   native::ip::Claims claims_;  ///< as last read
   std::vector<Leased> leased_;
+  SavedRoutes routes_;
 };
 
 }  // namespace systole::witness

@@ -48,15 +48,29 @@ base::Result<void> act_once(std::string_view action, Etcd& etcd) {
   if (action == "delete") return etcd.erase();
   const bool creates = action == "create";
   const RecordResult result =
-      etcd.call({creates ? RecordCall::Kind::kWrite : RecordCall::Kind::kProbe});
+      etcd.call({creates ? RecordCall::Kind::kWrite : RecordCall::Kind::kProbe,
+                 // The guards upgrade it when both can read the next version.
+                 {.is_old_format = true}});
   if (result.trouble.empty() || (!creates && result.trouble == model::witness_trouble::kMissing))
     return {};
   return {base::Errc::kIo, etcd.error()};
 }
 
+/// A wrong URL would go unnoticed until the day on which it is needed.
+base::Result<void> try_each_url(const Settings& settings) {
+  for (const std::string& url : settings.urls) {
+    Etcd etcd({settings.id, {url}});
+    base::Result<void> done = act_once("try", etcd);
+    if (!done) done = act_once("try", etcd);
+    if (!done) return done;
+  }
+  return {};
+}
+
 base::Result<void> act(std::string_view action, const std::string& path) {
   const auto settings = read_settings(path);
   if (!settings) return settings.error();
+  if (action == "try" && !settings->urls.empty()) return try_each_url(*settings);
   Etcd etcd(*settings);
   base::Result<void> done = act_once(action, etcd);
   for (std::size_t i = 0; !done && i < settings->urls.size(); ++i) done = act_once(action, etcd);

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <thread>
 
-#include "fencing/witness/loop_waker.h"
 #include "lib/daemon/event_loop.h"
 
 namespace systole::witness {
@@ -29,7 +28,6 @@ class SideThread {
 
  private:
   daemon::EventLoop loop_;
-  LoopWaker waker_{loop_, std::chrono::milliseconds(900)};
 };
 
 }  // namespace systole::witness

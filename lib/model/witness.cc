@@ -1,5 +1,6 @@
 #include "lib/model/witness.h"
 
+#include <algorithm>
 #include <array>
 
 #include "lib/model/word_record.h"
@@ -19,6 +20,9 @@ constexpr auto kWitnessReportFields = std::to_array<WordField<WitnessReport>>({
     {.name = "held", .flag = &WitnessReport::is_held},
     {.name = "hears-peer", .flag = &WitnessReport::hears_peer},
     {.name = "expires", .number = &WitnessReport::expires},
+    {.name = "unlisted", .text = &WitnessReport::unlisted},
+    {.name = "peer-unleased", .flag = &WitnessReport::is_peer_unleased},
+    {.name = "shared-link", .text = &WitnessReport::shared_link},
 });
 
 constexpr auto kTroubleClauses = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -33,6 +37,10 @@ constexpr auto kTroubleClauses = std::to_array<std::pair<std::string_view, std::
 
 }  // namespace
 
+bool WitnessReport::is_listed(std::string_view mirror) const {
+  return std::ranges::count(base::split(unlisted, ","), mirror) == 0;
+}
+
 std::string to_text(const WitnessReport& report) {
   return write_words<WitnessReport>(kWitnessReportVersion, kWitnessReportFields, report);
 }
@@ -42,6 +50,8 @@ std::optional<WitnessReport> parse_witness_report(std::string_view text) {
 }
 
 std::string witness_obstacle(const WitnessReport& report) {
+  if (report.is_peer_unleased)
+    return "the other node serves without a lease, so only a fence device can stop it";
   if (report.is_sole) return {};
   if (report.is_barred)
     return "the other node was allowed to go on alone, and may still serve or have newer data";

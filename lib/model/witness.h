@@ -8,8 +8,9 @@
 
 namespace systole::model {
 
-/// A witness is a third machine with one record: which of two nodes may go on alone. The guard of
-/// each node talks to it. doc/internals/witness.md has the rules.
+/// A witness is a third machine with one record: which of two nodes may go on alone, and which
+/// copies of each mirror are current. The guard of each node talks to it. doc/internals/witness.md
+/// has the rules.
 
 /// The cluster property with the witness's URLs. The fencers use the witness only while it is set,
 /// so it is set after both guards work, and deleted before they stop.
@@ -55,6 +56,17 @@ struct WitnessReport {
   bool hears_peer = false;                ///< the peer's guard answers
   std::optional<std::int64_t> expires{};  ///< the first end of a certificate, in Unix time
 
+  // Release 0.5 reports none of the following.
+  /// The mirrors whose copy on this node is not listed as current, separated by commas.
+  std::string unlisted{};
+  /// The peer may serve without a lease, although this node's CIB says that it needs one.
+  bool is_peer_unleased = false;
+  /// The interface that has the route to the witness and all links of Corosync, if the addresses
+  /// that this node leases are on another one.
+  std::string shared_link{};
+
+  bool is_listed(std::string_view mirror) const;
+
   bool operator==(const WitnessReport&) const = default;
 };
 
@@ -71,10 +83,10 @@ std::string witness_obstacle(const WitnessReport& report);
 /// times a second for as long as they want it.
 enum class GuardRequest : std::uint8_t {
   kTake,        ///< yes when this node is sole
-  kWriteAlone,  ///< the same for a mirror; the node then stays sole until both copies are current
+  kWriteAlone,  ///< yes when this node has the only listed copy of a mirror
   kOutwait,     ///< yes when this node is sole, and the peer has had its time to return
   kDepose,      ///< yes when the peer's lease has ended, too; the peer then counts as fenced
-  kOverride,    ///< a person says that the peer is off, and that this node is to go on
+  kOverride,    ///< a person says that this node, or its copy of a mirror, is to go on
   kGoodbye,     ///< the cluster stops on this node; yes when the node that goes on can do so
 };
 

@@ -40,6 +40,8 @@ std::vector<NextHop> hops_in(const Attributes& attributes) {
   return hops;
 }
 
+}  // namespace
+
 std::optional<Route> parse_route(Reply reply, uint8_t family) {
   const auto header = reply.header<rtmsg>();
   if (header.rtm_family != family || header.rtm_type != RTN_UNICAST) return std::nullopt;
@@ -59,8 +61,6 @@ std::optional<Route> parse_route(Reply reply, uint8_t family) {
   route.message = std::move(reply);
   return route;
 }
-
-}  // namespace
 
 int Route::attached_link() const {
   return prefix_length > 0 && hops.size() == 1 && !hops[0].gateway ? hops[0].link : 0;
@@ -99,7 +99,8 @@ base::Result<void> add_route(Socket& socket, const Route& route, OnConflict on_c
   auto header = route.message.header<rtmsg>();
   // The kernel refuses the flags with which it reports a state, such as RTNH_F_LINKDOWN.
   header.rtm_flags &= RTNH_F_ONLINK;
-  const uint16_t mode = on_conflict == OnConflict::kFail ? NLM_F_EXCL : NLM_F_APPEND;
+  uint16_t mode = on_conflict == OnConflict::kFail ? NLM_F_EXCL : NLM_F_APPEND;
+  if (on_conflict == OnConflict::kReplace) mode = NLM_F_REPLACE;
   Request request(RTM_NEWROUTE, NLM_F_CREATE | mode, header);
   const Attributes attributes = route.message.attributes(sizeof header);
   for (const uint16_t type : kRouteAttributes) {

@@ -32,6 +32,9 @@ struct Route {
   bool contains(const IpAddress& address) const;
 };
 
+/// Nothing unless the message describes a unicast route of that family.
+std::optional<Route> parse_route(Reply reply, uint8_t family);
+
 /// The routes of all tables for AF_INET or AF_INET6.
 base::Result<std::vector<Route>> list_routes(Socket& socket, uint8_t family);
 
@@ -40,7 +43,7 @@ base::Result<std::vector<Route>> list_routes(Socket& socket, uint8_t family);
 std::optional<Route> selected_route(Socket& socket, const IpAddress& address);
 
 /// What add_route() does if the table has another route with the same destination and metric.
-enum class OnConflict { kFail, kAppend };
+enum class OnConflict { kFail, kAppend, kReplace };
 
 /// Adds a route that list_routes() has returned. Only its field `source` may have been changed.
 /// kExists if the route is there.

@@ -91,7 +91,8 @@ struct Answer {
   bool inconsistent = false;
 };
 
-Result<Answer> exchange(mnl_socket* socket, const Request& request, uint32_t sequence) {
+Result<Answer> exchange(mnl_socket* socket, const Request& request, uint32_t sequence,
+                        std::size_t most_replies) {
   std::vector<uint8_t> bytes(request.bytes().begin(), request.bytes().end());
   auto* header = reinterpret_cast<nlmsghdr*>(bytes.data());
   header->nlmsg_flags |= NLM_F_REQUEST | NLM_F_ACK;
@@ -111,6 +112,7 @@ Result<Answer> exchange(mnl_socket* socket, const Request& request, uint32_t seq
       }
     });
     if (number != 0 && number != EINTR) return error_of(number);
+    if (answer.replies.size() > most_replies) return {Errc::kTooLarge, "the table is too large"};
   }
   if (!*verdict) return verdict->error();
   return answer;
@@ -156,7 +158,7 @@ Result<Socket> Socket::subscribe(Protocol protocol, std::span<const unsigned> gr
 
 Result<std::vector<Reply>> Socket::query(const Request& request) {
   for (int attempt = 0; attempt < kDumpAttempts; ++attempt) {
-    Result<Answer> answer = exchange(socket_.get(), request, ++sequence_);
+    Result<Answer> answer = exchange(socket_.get(), request, ++sequence_, most_replies_);
     if (!answer) return answer.error();
     if (!answer->inconsistent) return std::move(answer->replies);
   }

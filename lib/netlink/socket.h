@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string_view>
@@ -53,6 +54,9 @@ class Socket {
   /// empty, and the descriptor stays readable.
   base::Result<Notifications> read_notifications();
 
+  /// A longer answer then fails with kTooLarge, and the socket must not be used again.
+  void limit_replies(std::size_t count) { most_replies_ = count; }
+
   int fd() const;
 
  private:
@@ -64,6 +68,7 @@ class Socket {
 
   std::unique_ptr<mnl_socket, Close> socket_;
   uint32_t sequence_ = 0;
+  std::size_t most_replies_ = SIZE_MAX;
 };
 
 /// `error` with the message "cannot WHAT: REASON".

@@ -21,7 +21,7 @@ inline constexpr std::string_view kBoardPath = "/run/systole-guard/board";
 /// All times are those of process::time_since_boot().
 struct Board {
   base::Milliseconds written_at{};
-  bool is_armed = true;  ///< otherwise nothing needs a lease
+  bool is_armed = true;  ///< the peer could take over by the lease; otherwise nothing needs one
   base::Milliseconds lease_end{};
   std::int64_t lapses = 0;     ///< grows whenever a lease returns
   bool is_active = false;      ///< something runs here that needs the lease

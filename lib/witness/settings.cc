@@ -69,8 +69,4 @@ bool is_configured() {
   return errno != ENOENT && access(std::string(kBoardPath).c_str(), F_OK) == 0;
 }
 
-std::string mark_path(std::string_view mirror) {
-  return base::cat(kStateFolder, "/current-1.", mirror);
-}
-
 }  // namespace systole::witness

@@ -13,15 +13,14 @@ namespace systole::witness {
 /// While this file exists, the guard runs and the mirrors follow the witness's rule. The guard
 /// reads it every second. When it is gone, the guard deletes kStateFolder and exits.
 inline constexpr std::string_view kSettingsPath = "/etc/systole/witness/settings";
-/// Has the guard's promises, and a mark for each current copy of a mirror. It must never be copied
-/// to another machine or restored.
+/// Has the guard's promises. It must never be copied to another machine or restored.
 inline constexpr std::string_view kStateFolder = "/var/lib/systole/witness";
 
 inline constexpr std::string_view kGuardUnit = "systole-guard.service";
 /// Without arguments it is the daemon. With one of these, it prints any error and exits with 1:
 ///
 ///     report       prints the model::WitnessReport of this node
-///     try FILE     tests whether etcd accepts reads and writes with the settings in FILE
+///     try FILE     tests whether each URL in FILE accepts reads and writes
 ///     create FILE  creates the record with nobody's name, unless it exists
 ///     delete FILE  deletes the record
 inline constexpr std::string_view kGuardProgram = "/usr/lib/pacemaker/systole-guard";
@@ -54,9 +53,5 @@ Credentials credentials_of(std::string_view id);
 
 /// Whether kSettingsPath exists. If that cannot be determined, whether a guard has run.
 bool is_configured();
-
-/// The watcher of a mirror keeps this file while the peer needs the witness to write without this
-/// copy. A node can take a mirror over only with it.
-std::string mark_path(std::string_view mirror);
 
 }  // namespace systole::witness

@@ -7,7 +7,7 @@
 
 namespace systole::witness {
 
-/// Both change a file in kStateFolder, and return when the change is on the disk.
+/// Both change a file, and return when the change is on the disk.
 base::Result<void> store_state(const std::string& path, std::string_view text);
 base::Result<void> erase_state(const std::string& path);
 

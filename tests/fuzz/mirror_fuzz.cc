@@ -1,9 +1,10 @@
 // What a mirror's watcher reads from the kernel, its peer and its disk, and the report that it
 // writes.
-#include "agents/native/mirror/core/drbd_state.h"
 #include "agents/native/mirror/core/driver.h"
 #include "agents/native/mirror/core/peer_message.h"
 #include "agents/native/mirror/core/verification.h"
+#include "agents/native/mirror/core/write_count.h"
+#include "lib/model/drbd_state.h"
 #include "lib/model/mirror_report.h"
 #include "tests/fuzz/fuzz_target.h"
 
@@ -31,11 +32,12 @@ std::vector<std::string> systole::fuzz::seeds() {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace mirror = systole::mirror;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  mirror::parse_proc_drbd(text, 0);
+  systole::model::parse_proc_drbd(text, 0);
   mirror::parse_driver(text);
-  mirror::DrbdEvents events;
-  mirror::read_event(text, events);
+  systole::model::DrbdEvents events;
+  systole::model::read_event(text, events);
   read_twice(mirror::parse_peer_message, text);
+  read_twice(mirror::parse_write_count, text);
   read_twice(mirror::parse_verify_record, text);
   read_twice(systole::model::parse_mirror_report, text);
   return 0;

@@ -16,6 +16,7 @@ std::vector<std::string> systole::fuzz::seeds() {
   return {"systole-witness-settings-1 id=r urls=http://192.0.2.30:2379",
           to_text(witness::Board()),
           to_text(witness::Promises()),
+          "memory-2 rights=holder=promised,current:db=forced requests=holder=1 forced-at=1",
           to_text(witness::PeerMessage()),
           to_text(model::WitnessReport()),
           answer};
@@ -32,8 +33,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       board && witness::parse_board(to_text(*board)) != board)
     __builtin_trap();
   systole::model::parse_witness_report(text);
-  witness::parse_boot_memory(text);
-  witness::Guard guard("r", {}, witness::parse_promises(text).value_or(witness::Promises()), {});
+  witness::BootMemory memory = witness::parse_boot_memory(text).value_or(witness::BootMemory());
+  memory.lease_end.reset();
+  memory.running.reset();
+  witness::Guard guard("r", {}, witness::parse_promises(text).value_or(witness::Promises()),
+                       memory);
   witness::Observation seen{.name = "a", .is_peer_member = true};
   for (const std::string_view line : systole::base::split(text, "\n")) {
     seen.now += witness::kGuardTick;

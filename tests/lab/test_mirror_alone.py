@@ -70,7 +70,7 @@ class Alone(MirrorTest):
         self.clients.wait_for_commits()
         self.clients.stop()
         self.boot_alone(self.standby)
-        self.systole(self.standby, UNBLOCK, "add --force")
+        self.systole(self.standby, UNBLOCK, "add --force", "stay down: db", code=1)
         self.assertIn("--force", self.wait_for_problem(self.standby, "mirror_needs_consent")["message"])
         self.systole(self.standby, "cluster unblock --force --yes", "All writes since then are lost")
         with Clients(self.site) as doomed:

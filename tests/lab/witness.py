@@ -18,7 +18,7 @@ REPORT = "/usr/lib/pacemaker/systole-guard report"
 def is_at_rest(report: str) -> bool:
     """Whether the output of REPORT says that the witness works, and that neither node goes on alone."""
     words = {word.partition("=")[0] for word in report.split()}
-    return "clear" in words and not words & {"trouble", "holder", "barred", "held", "stale"}
+    return "clear" in words and not words & {"trouble", "holder", "barred", "held", "stale", "unlisted", "peer-unleased"}
 
 
 class Witness:

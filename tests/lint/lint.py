@@ -89,7 +89,7 @@ LAYERS = {
 
 # Header -> the only places that may include it, and what the others use instead.
 RESTRICTED = {
-    "lib/corosync_conf/source.h": (["lib", "crmd/facts"], "crmd/facts/source.h"),
+    "lib/corosync_conf/source.h": (["lib", "crmd/facts", "fencing/witness"], "crmd/facts/source.h"),
     "lib/history/open_source.h": (["lib", "crmd/facts"], "crmd/facts/source.h"),
     "lib/history/json_writer.h": (["lib/history"], "lib/cli/json.h"),
 }

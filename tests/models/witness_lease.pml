@@ -4,7 +4,7 @@
    kernel's expiry of an address and the guard's freezing are punctual, within one tick.
    The address must never be on both nodes, and the unit must never run unfrozen on both.
 
-   A write of the record, a waiver and the return of a fenced node each take one step here.
+   A write of the record, a promise and the return of a fenced node each take one step here.
    witness_record.pml and witness_return.pml have their details.
    doc/internals/models.md explains the options. */
 
@@ -78,7 +78,7 @@ end:
   :: d_step { !sole[self] && !waived[self] && record != peer ->
        printf("node %d takes the record\n", self); record = self; become_sole() }
   :: d_step { !sole[self] && !waived[self] && !sole[peer] ->
-       printf("node %d gets a waiver\n", self); waived[peer] = true; become_sole() }
+       printf("node %d gets a promise\n", self); waived[peer] = true; become_sole() }
   :: d_step { sole[self] && record != self -> printf("node %d writes its name\n", self); record = self }
   :: d_step { sole[self] && !deposed[self] -> printf("node %d stops being sole\n", self);
        sole[self] = false; wait[self] = 0 }

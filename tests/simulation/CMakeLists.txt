@@ -24,6 +24,7 @@ systole_library(simulation_witness_parts
     ${CMAKE_SOURCE_DIR}/agents/executor/shell/hold.cc
     ${CMAKE_SOURCE_DIR}/agents/native/mirror/watcher/cluster_reader.cc
     ${CMAKE_SOURCE_DIR}/agents/native/mirror/watcher/fencing_facts.cc
+    ${CMAKE_SOURCE_DIR}/fencing/witness/configuration.cc
   DEPS agents_executor_core agents_native_mirror_core fencing_witness_core lib_witness simulation_shell_parts
 )
 systole_library(simulation

@@ -67,7 +67,7 @@ TEST(Simulation, TheNamedNodeWins_DevicesAreSlowSilentLimitedOrWrong) {
 }
 
 TEST(Simulation, LosesNoWriteAndRecovers_WithAWitness) {
-  Verdict sum = run_seeds({.seed = 1, .witness = true}, 6);
+  Verdict sum = run_seeds({.seed = 1, .witness = true}, 10);
   EXPECT_GT(sum.witness["takeovers"], 0U);
   EXPECT_GT(sum.witness["holds"], 0U);
 }

@@ -3,13 +3,14 @@
 systole_core_library(agents_native_mirror_core
   SOURCES
     core/copy.cc
-    core/drbd_state.cc
-    core/mark.cc
+    core/lease_rule.cc
     core/peer_message.cc
     core/repairs.cc
     core/stall.cc
     core/verification.cc
-    core/write_rule.cc
+    core/witness_rule.cc
+    core/rollback.cc
+    core/write_count.cc
     core/disk_choice.cc
     core/disk_label.cc
     core/driver.cc
@@ -38,7 +39,7 @@ systole_library(agents_native_mirror_watcher
     watcher/publisher.cc
     watcher/storage_probe.cc
     watcher/watcher.cc
-    watcher/witness_access.cc
+    watcher/count_exchange.cc
     watcher/disk_follower.cc
   DEPS agents_native_mirror_disk fencing_configuration lib_client lib_daemon lib_mounts lib_process lib_witness
 )

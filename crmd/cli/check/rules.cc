@@ -21,6 +21,7 @@ constexpr Rule kRules[] = {
     {"fencing-broken", Severity::kError, find_fencing_faults, true},
     {"witness-uncovered", Severity::kError, find_uncovered_resources, true},
     {"witness-node-count", Severity::kError, find_witness_without_two_nodes, true},
+    {"witness-shares-switch", Severity::kWarning, find_witness_on_shared_switch, false},
     {"ping-counts-as-fencing", Severity::kError, find_pings_that_fence, true},
     {"fence-timeout-short", Severity::kError, find_short_fence_timeouts, true},
     {"watchdog-unusable", Severity::kError, find_unusable_watchdog, false},

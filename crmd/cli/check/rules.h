@@ -86,6 +86,7 @@ Findings find_short_msgwait(const Facts& facts);
 // witness_rules.cc
 Findings find_uncovered_resources(const Facts& facts);
 Findings find_witness_without_two_nodes(const Facts& facts);
+Findings find_witness_on_shared_switch(const Facts& facts);
 // operation_rules.cc
 Findings find_missing_monitors(const Facts& facts);
 Findings find_missing_role_monitors(const Facts& facts);

@@ -1,5 +1,6 @@
 // systole cluster unblock. Decision 0048 explains why it is safe.
 
+#include <algorithm>
 #include <thread>
 #include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
@@ -90,7 +91,7 @@ class Unblocking {
     mirrors::LoneCopies mirrors(call_);
     base::Result<void> done =
         fences::ask_with_mirrors(call_, question(names), absent, mirrors, runner_);
-    // A node that is sole starts its mirrors without a further consent.
+    // Beside a peer of release 0.5, the override of the node includes its mirrors.
     if (done && witness_ && mirrors.is_declined())
       done = {base::Errc::kUnsafe, "nothing was changed"};
     if (done) done = go_on_without(absent, "off");
@@ -100,7 +101,8 @@ class Unblocking {
     runner_.say(
         "Switch an absent node on only when it can reach this one. It then rejoins, and its vote "
         "counts again.");
-    return runner_.finish();
+    done = mirrors.require_all_started();
+    return done ? runner_.finish() : base::Result<int>(done.error());
   }
 
   /// An error means that another attempt may succeed.
@@ -123,7 +125,7 @@ class Unblocking {
   base::Result<void> go_on_without(const std::vector<std::string>& absent,
                                    const std::string& action) {
     machines::Steps steps;
-    steps.reserve(absent.size() + 2);
+    steps.reserve(absent.size() + 3);
     for (const std::string& name : absent) steps.push_back(ensure_off(name, action));
     if (lacks_record()) {
       steps.push_back(
@@ -132,6 +134,7 @@ class Unblocking {
            .run = [] { return become_sole(model::GuardRequest::kOverride, kGuardPatience); }});
     }
     steps.push_back({.plan = [this] { return gain_quorum(); }});
+    steps.push_back(machines::passive_step([this, &absent] { return await_offline(absent); }));
     return runner_.run(steps);
   }
 
@@ -139,6 +142,7 @@ class Unblocking {
     mirrors::LoneCopies mirrors(call_);
     base::Result<void> done = fences::ask_with_mirrors(call_, "", {}, mirrors, runner_);
     if (done) done = mirrors.start(runner_);
+    if (done) done = mirrors.require_all_started();
     if (!done) return done.error();
     if (mirrors.copies().empty()) {
       runner_.say("The cluster has quorum and waits for no absent node; see systole status.");
@@ -285,6 +289,20 @@ class Unblocking {
       if (!seen) return seen.error();
       if (seen->view.cluster.quorate) return {};
       return {base::Errc::kNoQuorum, "there is still no quorum; see corosync-quorumtool -s"};
+    });
+  }
+
+  /// Nothing starts while a node is unclean, whatever the fencer has answered.
+  base::Result<void> await_offline(const std::vector<std::string>& absent) {
+    return machines::retry(kQuorumTimeout, [&]() -> base::Result<void> {
+      const auto seen = machines::observe(own_);
+      if (!seen) return seen.error();
+      for (const policy::view::Node& node : seen->view.nodes) {
+        if (node.state == policy::view::NodeState::kUnclean &&
+            std::ranges::count(absent, node.name) > 0)
+          return {base::Errc::kTimeout, node.name + " is still unclean; repeat the command"};
+      }
+      return {};
     });
   }
 

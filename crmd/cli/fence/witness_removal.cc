@@ -4,26 +4,11 @@
 
 #include "crmd/cli/fence/witness.h"
 #include "crmd/fences/witness_steps.h"
-#include "crmd/mirrors/ends.h"
 #include "lib/base/strings.h"
 #include "lib/cib/witness_scope.h"
 
 namespace systole::crmd::fence_command {
 namespace {
-
-/// A node stays sole until its mirrors are current, and the removal would wait for that in vain.
-base::Result<void> require_release(const fences::WitnessNodes& nodes, xml::Element root) {
-  const cib::WitnessScope scope = cib::read_witness_scope(root);
-  for (const fences::WitnessNode& node : nodes) {
-    if (nodes.size() == 1 || !node.report.is_sole) continue;
-    for (const std::string& name : scope.mirrors) {
-      const auto state = mirrors::read_drbd_state(*node.machine, name);
-      auto current = state ? mirrors::require_current({.state = *state}, name) : state.error();
-      if (!current) return current;
-    }
-  }
-  return {};
-}
 
 Remarks remarks_without_witness(xml::Element root, const machines::RunningCluster& cluster,
                                 const std::vector<std::string>& members,
@@ -46,8 +31,7 @@ base::Result<int> remove_from_cluster(machines::RunningCluster& cluster,
   const auto seen = cluster.require_online();
   const auto all = seen ? cluster.sessions() : seen.error();
   const auto nodes = all ? fences::survey_witness(*all) : all.error();
-  const auto ready = nodes ? require_release(*nodes, seen->cib.document.root()) : nodes.error();
-  if (!ready) return ready.error();
+  if (!nodes) return nodes.error();
   const machines::Steps steps = fences::witness_removal_steps(*nodes);
   Remarks remarks;
   const auto edit = [&](xml::Element configuration) -> base::Result<void> {

@@ -75,6 +75,12 @@ base::Result<WitnessRequest> read_witness_request(const std::vector<std::string>
   return request;
 }
 
+std::string host_of_url(std::string_view url) {
+  url.remove_prefix(url.find('/') + 2);
+  return std::string(url.starts_with('[') ? url.substr(1, url.find(']') - 1)
+                                          : url.substr(0, url.find(':')));
+}
+
 bool ends_soon(const model::WitnessReport& report, std::int64_t now) {
   return report.expires && *report.expires < now + kRenewalPeriod.count();
 }

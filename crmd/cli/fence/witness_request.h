@@ -25,4 +25,7 @@ bool ends_soon(const model::WitnessReport& report, std::int64_t now);
 std::string reason_to_replace(const WitnessRequest& request, const fences::WitnessNodes& nodes,
                               std::int64_t now);
 
+/// REQUIRES: `url` is one of WitnessRequest::urls.
+std::string host_of_url(std::string_view url);
+
 }  // namespace systole::crmd::fence_command

@@ -104,8 +104,21 @@ class WitnessSetup {
     plan_.settings = {base::md5_hex(*random).substr(0, kWitnessIdLength), request_.urls,
                       request_.host};
     plan_.tls = request_.tls;
-    if (old_urls_.empty()) plan_.mirrors = scope_.mirrors;
-    return request_.host.empty() ? base::Result<void>() : plan_instance();
+    return request_.host.empty() ? check_urls() : plan_instance();
+  }
+
+  base::Result<void> check_urls() const {
+    for (const std::string& url : request_.urls) {
+      const std::string host = host_of_url(url);
+      for (const fences::WitnessNode& node : plan_.nodes) {
+        const auto is_own = fences::has_address_of(*node.machine, host);
+        if (!is_own) return is_own.error();
+        if (!*is_own) continue;
+        return {base::Errc::kUsage, base::cat(url, " is on the node ", node.machine->name(),
+                                              "; the witness must be a third machine")};
+      }
+    }
+    return {};
   }
 
   base::Result<void> plan_instance() {

@@ -182,6 +182,8 @@ class Repair {
   }
 
   base::Result<void> resync_target() {
+    // If one copy has gone back in time, the agent prepares a full resync. Release 0.5 says no.
+    static_cast<void>(mirrors::ask_agent(target_, name_, "discard"));
     const mirrors::RepairHold own(target_, name_);
     const mirrors::RepairHold other(*keeper_, name_);
     // Without a primary, a new connection would not begin a resync.

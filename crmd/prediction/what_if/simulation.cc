@@ -106,6 +106,7 @@ class Simulation {
       }
     } else if (failure.kind == FailureKind::kPartition) {
       split(failure.sides);
+      lose_shared_switch();
       note_stateless_services();
     } else if (failure.kind == FailureKind::kWitness) {
       lose_witness();
@@ -208,17 +209,36 @@ class Simulation {
   void lose_witness() {
     Ending ending(baseline_);
     NodeNames fenced = act({baseline_.online, baseline_.view.cluster.quorate}, ending);
+    const bool may_hold =
+        baseline_.status.options.fencing_enabled && baseline_.fencing.witness_suffices();
     for (const policy::Node& node : baseline_.status.nodes) {
       const auto report =
           model::parse_witness_report(node.attributes.value_or(model::kWitnessAttribute, ""));
-      if (!report || report->is_sole || report->hears_peer) continue;
+      if (!report || report->is_sole || report->hears_peer || !may_hold) continue;
       ending.hold(std::string(node.name),
                   base::cat("only the witness confirms that ", node.name, " may serve"));
     }
     scenario_.outcomes.push_back(ending.finish(std::move(fenced)));
-    if (baseline_.online.size() < 2) return;
+    if (baseline_.online.size() < 2 || !may_hold) return;
     scenario_.notes.emplace_back(
         "If a node fails before the witness is back, the other node suspends its services too.");
+  }
+
+  /// The switch that parts the nodes can take the witness along.
+  void lose_shared_switch() {
+    const std::string link = facts::find_shared_link(baseline_.status);
+    if (link.empty() || !baseline_.fencing.has_witness()) return;
+    Ending ending(baseline_);
+    NodeNames fenced = act({baseline_.online, baseline_.view.cluster.quorate}, ending);
+    for (const std::string& node : baseline_.online) {
+      if (baseline_.fencing.is_sole(node)) continue;
+      ending.hold(node, base::cat("the witness and Corosync are both behind ", link));
+    }
+    for (Outcome& outcome : scenario_.outcomes) {
+      if (outcome.condition.empty()) outcome.condition = "the witness can be reached";
+    }
+    scenario_.outcomes.push_back(ending.finish(std::move(fenced)));
+    scenario_.outcomes.back().condition = base::cat("the switch behind ", link, " has failed");
   }
 
   bool fail_within_slice(const std::string& id, const std::string& node) {

@@ -12,9 +12,6 @@ namespace {
 
 using model::GuardRequest;
 
-constexpr Milliseconds kQuestionInterval{1000};
-/// The peer is present if it has answered a question that is younger than this.
-constexpr Milliseconds kPresenceLasts{2500};
 constexpr Milliseconds kWishLasts{1500};
 /// This is short, so that a peer that rejoins gets its lease back soon.
 constexpr Milliseconds kWithholdingLasts{600};
@@ -27,254 +24,333 @@ bool is_late_port_possible(const std::optional<Milliseconds>& cut_off_at, Millis
   return cut_off_at && now < *cut_off_at + kLatePortTime;
 }
 
+bool has_no_writes_of_its_own(CopyState state) {
+  return state == CopyState::kInSync || state == CopyState::kCatchingUp;
+}
+
+bool has_overlap(const RightSet& rights, std::string_view right) {
+  return std::ranges::any_of(rights,
+                             [&](const std::string& each) { return rights_overlap(each, right); });
+}
+
 }  // namespace
 
-Guard::Guard(std::string run_id, Milliseconds now, Promises promises, BootMemory memory)
-    : run_id_(std::move(run_id)),
-      promises_(std::move(promises)),
-      memory_(std::move(memory)),
-      record_(now, promises_.revision.value_or(0)),
+Guard::Guard(const std::string& run_id, Milliseconds now, Promises promises, BootMemory memory)
+    : run_id_(run_id),
+      rights_(std::move(memory.tenures), std::move(promises.promised)),
+      lease_(run_id, now,
+             memory.lease_end ? std::optional(Milliseconds(*memory.lease_end)) : std::nullopt),
+      record_(promises.id, now, promises.revision.value_or(0)),
+      running_(memory.running),
+      is_leaving_(memory.is_leaving),
+      is_peer_unguarded_(memory.is_peer_unguarded),
       peer_unheard_since_(now),
-      peer_unconfirmed_since_(now) {}
+      deposed_(std::move(promises.deposed)) {}
+
+Promises Guard::promises() const {
+  const std::int64_t revision = record_.revision();
+  return {rights_.promised(), deposed_, record_.id(),
+          revision > 0 ? std::optional(revision) : std::nullopt};
+}
+
+BootMemory Guard::memory() const {
+  const std::optional<Milliseconds> end = lease_.end();
+  return {rights_.tenures(), end ? std::optional(end->count()) : std::nullopt, running_,
+          is_leaving_, is_peer_unguarded_};
+}
 
 Decision Guard::step(const Observation& seen, const Event& event) {
   seen_ = seen;
   observe();
+  const bool could_rely_on_lease = may_rely_on_lease();
   std::visit([this](const auto& each) { on(each); }, event);
-  follow_wishes();
-  if (is_sole() || !seen.is_armed) extend_lease(seen.now);
+  renew_wishes();
+  follow_rights();
+  // Until this moment, the peer may have served without a lease.
+  if (!could_rely_on_lease && may_rely_on_lease()) lease_.assume_peer_confirmed(seen.now);
+  if (is_sole() || !needs_lease()) lease_.extend(seen.now);
   const auto* asked = std::get_if<Asked>(&event);
   Decision decision{.says_yes = asked != nullptr && answer(*asked),
                     .must_reset = must_reset_,
-                    .lease_end = lease_end(),
+                    .needs_lease = needs_lease(),
+                    .lease_end = lease_.end().value_or(Milliseconds()),
                     .is_active = is_active(),
                     .report = report()};
-  if (seen.is_armed) decision.call = record_.next_call(seen.now, holder_to_write(), hears_peer());
+  if (seen.is_armed) decision.call = record_.next_call(seen.now, record_to_write(), hears_peer());
   decision.message = message_to_send();
-  CHECK(!decision.says_yes || is_sole() || asked->request == GuardRequest::kGoodbye);
+  CHECK(!decision.says_yes || asked->request == GuardRequest::kGoodbye ||
+        (asked->mirror.empty() ? is_sole() : rights_.owns(copy_right(asked->mirror))));
+  CHECK(!decision.report.is_held || (decision.needs_lease && !decision.report.is_sole));
+  CHECK(!decision.report.is_sole || !decision.report.is_barred);
   return decision;
 }
 
 void Guard::observe() {
   const Milliseconds now = seen_.now;
-  if (promises_.id != seen_.id) {
-    promises_.id = seen_.id;
-    promises_.revision.reset();
-    record_.start_over(now);
-  }
+  if (record_.id() != seen_.id) record_.start_over(seen_.id, now);
   // The status that the winner brings along says nothing about a node that has had no lease.
-  if (memory_.lease_end) {
-    memory_.running = std::max(seen_.running, now < lease_end() ? 0 : memory_.running.value_or(0));
-  }
-  if (seen_.has_manager) memory_.is_leaving = false;
+  if (lease_.end())
+    running_ = std::max(seen_.running, lease_.is_valid(now) ? 0 : running_.value_or(0));
+  if (seen_.has_manager) is_leaving_ = false;
   if (seen_.is_peer_member != true) peer_unheard_since_ = now;
-  if (now - peer_unheard_since_.value_or(now) > kGuardStartTime) memory_.is_peer_unguarded = true;
-  if (seen_.saved) {
-    is_override_on_disk_ = seen_.saved->overrides;
-    is_waiver_on_disk_ = !seen_.saved->waiver.empty();
-  }
-  is_override_on_disk_ |= promises_.overrides;
-  is_waiver_on_disk_ |= has_waived();
+  if (now - peer_unheard_since_.value_or(now) > kGuardStartTime) is_peer_unguarded_ = true;
   if (!is_sole()) {
-    peer_unconfirmed_since_ = now;
-    if (record_.is_silent(now) || !seen_.has_carrier) cut_off_at_ = now;
+    lease_.assume_peer_confirmed(now);
+    if (record_.is_cut_off(now) || !seen_.has_carrier) cut_off_at_ = now;
   }
-  settle_debts();
-}
-
-/// Rule 5.
-void Guard::settle_debts() {
-  if (seen_.unsynced) {
-    std::vector<std::string> owed;
-    for (const std::string_view mirror : base::split(memory_.owed, ",")) {
-      if (seen_.unsynced->contains(std::string(mirror))) owed.emplace_back(mirror);
-    }
-    memory_.owed = base::join(owed, ",");
-    if (seen_.unsynced->empty()) memory_.is_past_settled = true;
-  }
-  const bool was_not_sole = record_.is_current() && record_.holder() != seen_.name &&
-                            hears_peer() && !peer_.has_waived && !is_sole();
-  if (was_not_sole) memory_.is_past_settled = true;
-}
-
-bool Guard::is_clear() const {
-  return !is_sole() && !owes() && memory_.request.empty() && promises_.deposed.empty() &&
-         !is_override_on_disk_;
-}
-
-void Guard::want() {
-  if (!is_wanted()) wanted_since_ = seen_.now;
-  wanted_until_ = seen_.now + kWishLasts;
 }
 
 void Guard::on(const Asked& asked) {
   if (asked.request == GuardRequest::kGoodbye) {
-    memory_.is_leaving = true;
+    is_leaving_ = true;
     return;
   }
-  if (asked.request == GuardRequest::kOverride && !hears_peer()) {
-    promises_.overrides = !memory_.holds;
-    promises_.waiver.clear();
-    promises_.deposed = new_token();
+  const bool is_for_mirror = !asked.mirror.empty();
+  const std::string right = is_for_mirror ? copy_right(asked.mirror) : std::string(kHolderRight);
+  if (asked.request == GuardRequest::kOverride && (is_for_mirror || !hears_peer())) {
+    rights_.force(has_separate_rights() ? right : std::string(kAllRights), record_.revision());
+    if (!is_for_mirror) deposed_ = new_token();
   }
   if (asked.request == GuardRequest::kDepose) withholds_until_ = seen_.now + kWithholdingLasts;
-  // Rule 10.
-  const bool could_serve = weight() > 0 || !(seen_.is_stale || seen_.is_drained);
-  if (could_serve || is_sole() || asked.request == GuardRequest::kWriteAlone) want();
+  wish(right);
+  // Rule 11: after a split, the winner gets all mirrors.
+  if (is_for_mirror && !hears_peer() && copy_state(asked.mirror) != CopyState::kAhead)
+    wish(kHolderRight);
 }
 
 void Guard::on(const PeerMessage& message) {
   peer_ = message;
   peer_unheard_since_.reset();
-  memory_.is_peer_unguarded = !message.is_armed;
+  is_peer_unguarded_ = !message.is_armed;
   // Rule 9.
-  if (message.accepts == promises_.deposed) promises_.deposed.clear();
-  const bool is_deposed = !message.deposes.empty() && message.deposes != own_.accepts;
+  if (message.accepts == deposed_) deposed_.clear();
+  const bool is_deposed = !message.deposes.empty() && message.deposes != accepted_;
   if (is_deposed && is_active() && !is_sole()) must_reset_ = true;
-  own_.accepts = must_reset_ ? "" : message.deposes;
-  follow_questions(message);
-  follow_waivers(message);
+  accepted_ = must_reset_ ? "" : message.deposes;
+  // Rule 6.
+  const bool confirms = deposed_.empty() && !(is_sole() && seen_.now < withholds_until_);
+  if (cut_off_at_ < lease_.hear(message.lease, confirms, seen_.now)) cut_off_at_.reset();
+  RightsMessage rights = message.rights;
+  if (!seen_.is_armed) rights.requests.clear();
+  if (rights_.hear(rights)) record_.abandon_write();
 }
 
-/// Rule 6.
-void Guard::follow_questions(const PeerMessage& message) {
-  if (own_.answers != message.question) {
-    own_.answers = message.question;
-    own_.confirms = promises_.deposed.empty() && !(is_sole() && seen_.now < withholds_until_);
-    if (own_.confirms) peer_unconfirmed_since_ = seen_.now;
+void Guard::on(const RecordResult& result) {
+  const std::optional<Milliseconds> asked_at = record_.finish(seen_.now, result);
+  if (!asked_at || !seen_.is_armed || seen_.name.empty()) return;
+  rights_.read(result, seen_.name);
+  if (!result.record.names_other(kHolderRight, seen_.name) && !rights_.is_bound(kHolderRight))
+    lease_.extend(*asked_at);
+}
+
+void Guard::wish(std::string_view right) {
+  const auto [entry, is_new] = wishes_.try_emplace(std::string(right), Wish{.since = seen_.now});
+  entry->second.until = seen_.now + kWishLasts;
+  if (is_new && !mirror_of_right(right).empty()) lease_.ask_soon();
+}
+
+/// Rules 4, 5 and 10.
+void Guard::renew_wishes() {
+  const Configuration& configuration = seen_.configuration;
+  for (const auto& [mirror, state] : seen_.copies) {
+    if (state == CopyState::kAhead) wish(copy_right(mirror));
   }
-  const std::string prefix = run_id_ + "@";
-  if (!message.answers.starts_with(prefix)) return;
-  const auto time = base::parse_integer<std::int64_t>(message.answers.substr(prefix.size()));
-  if (!time || Milliseconds(*time) > seen_.now) return;
-  const Milliseconds asked_at(*time);
-  peer_present_until_ = asked_at + kPresenceLasts;
-  if (cut_off_at_ < asked_at) cut_off_at_.reset();
-  if (message.confirms) extend_lease(asked_at);
+  const bool is_peer_idle = peer_ && peer_->weight == 0;
+  // The witness may die next, and the only node that serves must not depend on it then.
+  if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) wish(kHolderRight);
+  // Until Corosync stops, a promise can still replace a witness that has only just failed.
+  if (hears_peer() && is_peer_idle && goes_on() && (is_leaving_ || peer_->is_leaving))
+    wish(kHolderRight);
+  std::erase_if(wishes_, [&](const auto& each) { return each.second.until <= seen_.now; });
+  if (!could_serve() && !is_sole()) wishes_.erase(std::string(kHolderRight));
+  if (!has_separate_rights() || seen_.name.empty()) return;
+  if (configuration.fences_by_lease) {
+    wishes_.erase(lease_right(seen_.name));
+    if (wishes_.contains(kHolderRight)) wish(lease_right(configuration.peer));
+  } else if (configuration.has_quorum) {
+    wish(lease_right(seen_.name));
+  }
+}
+
+void Guard::follow_rights() {
+  RightSet wanted;
+  for (const auto& each : wishes_) wanted.insert(each.first);
+  if (!has_separate_rights() && !wanted.empty()) wanted.emplace(kAllRights);
+  rights_.follow(wanted, settled_rights());
+  if (!seen_.is_armed || !hears_peer()) return;
+  for (const std::string& right : wanted) {
+    if (!has_separate_rights() && right != kAllRights) continue;
+    if (!record_.trouble(seen_.now).empty() || record_.record().names_other(right, seen_.name))
+      rights_.request(right, new_token());
+  }
 }
 
 /// Rule 3.
-void Guard::follow_waivers(const PeerMessage& message) {
-  if (!memory_.request.empty() && message.grants == memory_.request) memory_.is_granted = true;
-  if (message.is_clear) promises_.waiver.clear();
-  if (!message.requests.empty() && seen_.is_armed && (has_waived() || is_clear())) {
-    promises_.waiver = message.requests;
-    record_.abandon_write();
+RightSet Guard::settled_rights() const {
+  const Configuration& configuration = seen_.configuration;
+  RightSet settled;
+  for (const auto& [mirror, state] : seen_.copies) {
+    if (has_no_writes_of_its_own(state)) settled.insert(copy_right(mirror));
   }
+  if (configuration.fences_by_lease) settled.insert(lease_right(seen_.name));
+  if (!hears_peer() || !deposed_.empty()) return settled;
+  settled.emplace(kHolderRight);
+  settled.insert(lease_right(peer_->name));
+  const auto is_settled = [&](const std::string& each) {
+    return settled.contains(copy_right(each));
+  };
+  if (configuration.has_quorum && std::ranges::all_of(configuration.mirrors, is_settled))
+    settled.emplace(kAllRights);
+  return settled;
 }
 
-/// Rules 2 and 6.
-void Guard::on(const RecordResult& result) {
-  const std::optional<Milliseconds> asked_at = record_.finish(seen_.now, result);
-  if (!asked_at) return;
-  promises_.revision = record_.revision();
-  // Only a person's override takes the record from its holder.
-  if (record_names_peer()) memory_.holds = false;
-  if (record_names_peer() || has_waived()) return;
-  extend_lease(*asked_at);
-  if (result.was_written && !result.holder.empty() && seen_.is_armed) {
-    memory_.holds = true;
-    promises_.overrides = false;
+/// Rules 10 and 12.
+bool Guard::is_turn_to_hold() const {
+  const auto wished = wishes_.find(kHolderRight);
+  if (wished == wishes_.end() || is_barred(kHolderRight) ||
+      record_.record().names_other(kHolderRight, seen_.name)) {
+    return false;
   }
-}
-
-void Guard::extend_lease(Milliseconds asked_at) {
-  memory_.lease_end = std::max(lease_end(), asked_at + model::kWitnessLease).count();
-}
-
-void Guard::follow_wishes() {
-  const bool is_peer_idle = peer_.weight == 0;
-  // The witness may die next, and the only node that serves must not depend on it then.
-  if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) want();
-  if (!hears_peer()) return;
-  // Until Corosync stops, a waiver can still replace a witness that has only just failed.
-  if (is_peer_idle && goes_on() && (memory_.is_leaving || peer_.is_leaving)) want();
-  if (is_wanted()) {
-    const bool needs_waiver =
-        seen_.is_armed && !is_sole() && (!has_witness() || record_names_peer());
-    if (needs_waiver && !is_bound() && memory_.request.empty()) memory_.request = new_token();
-    return;
-  }
-  // Rule 5.
-  if (!owes() && promises_.deposed.empty())
-    memory_.holds = memory_.is_granted = promises_.overrides = false;
-  if (!memory_.is_granted) memory_.request.clear();
-}
-
-std::optional<std::string> Guard::holder_to_write() const {
-  if (seen_.name.empty() || memory_.holds) return std::nullopt;
-  // The peer has waived its right or is off, so its name may be replaced.
-  if (is_sole()) return seen_.name;
-  if (!is_wanted()) {
-    const bool gives_back = record_.holder() == seen_.name && is_clear() && hears_peer();
-    return gives_back ? std::optional<std::string>("") : std::nullopt;
-  }
-  if (is_bound() || record_names_peer() || (hears_peer() && peer_.is_sole)) return std::nullopt;
-  // Rules 10 and 11.
-  const std::int64_t other = peer_.weight.value_or(0);
-  const bool goes_first = weight() > other || (weight() == other && seen_.name < peer_.name);
-  const bool has_waited = seen_.now >= wanted_since_ + model::kWitnessHeadStart &&
+  const std::int64_t other = peer_ ? peer_->weight.value_or(0) : 0;
+  const bool goes_first =
+      weight() > other || (weight() == other && peer_ && seen_.name < peer_->name);
+  const bool has_waited = seen_.now >= wished->second.since + model::kWitnessHeadStart &&
                           !is_late_port_possible(cut_off_at_, seen_.now);
-  return goes_first || has_waited || hears_peer() ? std::optional(seen_.name) : std::nullopt;
+  return goes_first || has_waited || hears_peer();
+}
+
+/// The wanted rights that this node should take now, if they are free. Safety does not depend on
+/// this choice.
+RightSet Guard::due_rights() const {
+  const bool wins = is_sole() || is_turn_to_hold();
+  RightSet due;
+  for (const auto& [right, wished] : wishes_) {
+    const std::string_view mirror = mirror_of_right(right);
+    const bool needs_no_win = mirror.empty() ? right == lease_right(seen_.name)
+                                             : copy_state(mirror) == CopyState::kAhead ||
+                                                   lease_.is_confirmed_since(wished.since);
+    if ((wins || needs_no_win) && !is_barred(right))
+      due.emplace(has_separate_rights() ? std::string_view(right) : kAllRights);
+  }
+  return due;
+}
+
+std::optional<Record> Guard::record_to_write() const {
+  if (seen_.name.empty()) return std::nullopt;
+  const std::optional<Record> wanted =
+      rights_.next_record(record_.record(), seen_.name, due_rights());
+  Record next = wanted.value_or(record_.record());
+  // Both guards have been upgraded. A node that boots alone learns that from the format.
+  if (has_separate_rights()) next.is_old_format = false;
+  // A node that has been replaced by one with another name cannot give its rights back.
+  std::erase_if(next.owners, [&](const auto& entry) {
+    return hears_peer() && entry.second != seen_.name && entry.second != peer_->name &&
+           rights_.is_idle(entry.first) && peer_->rights.idle.contains(entry.first);
+  });
+  return wanted || next != record_.record() ? std::optional(next) : std::nullopt;
 }
 
 bool Guard::answer(const Asked& asked) {
   if (asked.request == GuardRequest::kGoodbye) {
-    return !hears_peer() || is_sole() || peer_.is_sole ||
-           (weight() > 0 ? peer_.weight != 0 : !peer_.goes_on);
+    return !hears_peer() || is_sole() || has_overlap(peer_->rights.owned, kHolderRight) ||
+           (weight() > 0 ? peer_->weight != 0 : !peer_->goes_on);
   }
+  if (!asked.mirror.empty()) return rights_.owns(copy_right(asked.mirror));
   if (!is_sole()) return false;
-  if (asked.request == GuardRequest::kWriteAlone &&
-      std::ranges::count(base::split(memory_.owed, ","), asked.mirror) == 0) {
-    memory_.owed += base::cat(memory_.owed.empty() ? "" : ",", asked.mirror);
-  }
   if (asked.request != GuardRequest::kOutwait && asked.request != GuardRequest::kDepose)
     return true;
-  // Rules 8 and 11.
-  if (seen_.now < peer_unconfirmed_since_ + model::kWitnessLease + model::kWitnessMargin ||
-      is_late_port_possible(cut_off_at_, seen_.now)) {
+  // Rules 8 and 12.
+  if (!lease_.has_peer_expired(seen_.now) || is_late_port_possible(cut_off_at_, seen_.now))
     return false;
-  }
   if (asked.request == GuardRequest::kOutwait) return true;
-  if (memory_.is_peer_unguarded) return false;
+  if (is_peer_unguarded_ || !may_rely_on_lease()) return false;
   // An earlier acceptance says nothing about the services that the peer has got since.
-  promises_.deposed = new_token();
+  deposed_ = new_token();
   return true;
 }
 
 std::optional<PeerMessage> Guard::message_to_send() {
-  if (seen_.is_peer_member != true) {
-    next_question_ = {};
-  } else if (seen_.now >= next_question_) {
-    own_.question = base::cat(run_id_, "@", seen_.now.count());
-    next_question_ = seen_.now + (seen_.now < lease_end() ? kQuestionInterval : kGuardTick);
+  if (seen_.is_peer_member == true) {
+    lease_.ask(seen_.now);
+  } else {
+    lease_.ask_soon();
   }
-  own_.name = seen_.name;
-  own_.weight = weight();
-  own_.is_armed = seen_.is_armed;
-  own_.goes_on = goes_on();
-  own_.is_sole = is_sole();
-  own_.is_clear = is_clear();
-  own_.is_leaving = memory_.is_leaving;
-  own_.requests = memory_.request;
-  own_.has_waived = has_waived();
-  own_.grants = seen_.saved && seen_.saved->waiver == promises_.waiver ? promises_.waiver : "";
-  own_.deposes = promises_.deposed;
-  return std::exchange(sent_, own_) == own_ ? std::nullopt : std::optional(own_);
+  const PeerMessage message{
+      .name = seen_.name,
+      .weight = weight(),
+      .is_armed = seen_.is_armed,
+      .goes_on = goes_on(),
+      .is_leaving = is_leaving_,
+      .has_separate_rights = true,
+      .deposes = deposed_,
+      .accepts = accepted_,
+      .lease = lease_.message(),
+      .rights = rights_.message(seen_.saved ? seen_.saved->promised : RightMap())};
+  return std::exchange(sent_, message) == message ? std::nullopt : std::optional(message);
 }
 
 model::WitnessReport Guard::report() const {
-  const bool is_peer_clear = hears_peer() && peer_.is_clear;
+  const std::vector<std::string>& mirrors = seen_.configuration.mirrors;
+  std::vector<std::string> unlisted;
+  bool is_clear = seen_.configuration.has_quorum && rights_.is_idle(kHolderRight);
+  for (const std::string& mirror : mirrors) {
+    if (is_barred(copy_right(mirror))) unlisted.push_back(mirror);
+    is_clear = is_clear && rights_.is_idle(copy_right(mirror));
+  }
+  const std::string lease = lease_right(seen_.configuration.peer);
   return {.id = seen_.id,
           .trouble = seen_.is_armed ? record_.trouble(seen_.now)
                                     : std::string(model::witness_trouble::kUnarmed),
-          .holder = record_.holder(),
+          .holder = std::string(record_.record().owner_of(kHolderRight)),
           .is_sole = is_sole(),
-          .is_clear = is_clear(),
-          .is_barred = !is_sole() && (is_bound() || (record_names_peer() && !is_peer_clear)),
-          .is_stale = seen_.is_stale,
-          .is_held = is_active() && seen_.now >= lease_end(),
-          .hears_peer = hears_peer()};
+          .is_clear = is_clear,
+          .is_barred = is_barred(kHolderRight),
+          .is_stale = is_stale(),
+          .is_held = is_active() && !lease_.is_valid(seen_.now),
+          .hears_peer = hears_peer(),
+          .unlisted = base::join(unlisted, ","),
+          .is_peer_unleased = seen_.configuration.fences_by_lease && is_barred(lease)};
+}
+
+/// Rule 5. Release 0.5 always has a lease.
+bool Guard::may_rely_on_lease() const {
+  const std::string right = lease_right(seen_.configuration.peer);
+  return rights_.owns(right) || (rights_.owns(kAllRights) && !is_barred(right));
+}
+
+bool Guard::needs_lease() const {
+  const Configuration& configuration = seen_.configuration;
+  if (configuration.has_quorum && configuration.has_one_node && seen_.is_peer_member != true)
+    return false;
+  return seen_.is_armed &&
+         (configuration.fences_by_lease || !rights_.owns(lease_right(seen_.name)));
+}
+
+/// The peer has the right, or may have it.
+bool Guard::is_barred(std::string_view right) const {
+  if (rights_.owns(right)) return false;
+  if (rights_.is_bound(right)) return true;
+  if (hears_peer() && has_overlap(peer_->rights.owned, right)) return true;
+  const bool is_given_back =
+      hears_peer() && peer_->rights.idle.contains(has_separate_rights() ? right : kAllRights);
+  return record_.record().names_other(right, seen_.name) && !is_given_back;
+}
+
+bool Guard::is_stale() const {
+  const Configuration& configuration = seen_.configuration;
+  return !configuration.mirrors.empty() && !configuration.has_unmirrored_service &&
+         std::ranges::all_of(configuration.mirrors, [&](const std::string& mirror) {
+           return copy_state(mirror) >= CopyState::kCatchingUp || is_barred(copy_right(mirror));
+         });
+}
+
+CopyState Guard::copy_state(std::string_view mirror) const {
+  const auto found = seen_.copies.find(mirror);
+  return found == seen_.copies.end() ? CopyState::kUnknown : found->second;
+}
+
+bool Guard::has_separate_rights() const {
+  return peer_ ? peer_->has_separate_rights : !record_.record().is_old_format;
 }
 
 std::string Guard::new_token() {

@@ -1,5 +1,6 @@
 #include "fencing/witness/core/memory.h"
 
+#include <algorithm>
 #include <array>
 
 #include "lib/model/word_record.h"
@@ -7,44 +8,108 @@
 namespace systole::witness {
 namespace {
 
-constexpr std::string_view kPromisesVersion = "systole-guard-promises-1";
-constexpr auto kPromisesFields = std::to_array<model::WordField<Promises>>({
-    {.name = "waiver", .text = &Promises::waiver},
-    {.name = "deposed", .text = &Promises::deposed},
-    {.name = "overrides", .flag = &Promises::overrides},
-    {.name = "id", .text = &Promises::id},
-    {.name = "revision", .number = &Promises::revision},
+struct PromiseWords : Promises {
+  std::string waiver{};  ///< version 1: the token for kAllRights
+  std::string list{};
+};
+
+constexpr std::string_view kOldPromisesVersion = "systole-guard-promises-1";
+constexpr std::string_view kPromisesVersion = "systole-guard-promises-2";
+constexpr auto kPromisesFields = std::to_array<model::WordField<PromiseWords>>({
+    {.name = "waiver", .text = &PromiseWords::waiver},
+    {.name = "promised", .text = &PromiseWords::list},
+    {.name = "deposed", .text = &PromiseWords::deposed},
+    {.name = "id", .text = &PromiseWords::id},
+    {.name = "revision", .number = &PromiseWords::revision},
 });
 
-constexpr std::string_view kMemoryVersion = "memory-1";
-constexpr auto kMemoryFields = std::to_array<model::WordField<BootMemory>>({
-    {.name = "holds", .flag = &BootMemory::holds},
-    {.name = "request", .text = &BootMemory::request},
-    {.name = "granted", .flag = &BootMemory::is_granted},
-    {.name = "past-settled", .flag = &BootMemory::is_past_settled},
-    {.name = "owed", .text = &BootMemory::owed},
-    {.name = "lease-end", .number = &BootMemory::lease_end},
-    {.name = "running", .number = &BootMemory::running},
-    {.name = "leaving", .flag = &BootMemory::is_leaving},
-    {.name = "peer-unguarded", .flag = &BootMemory::is_peer_unguarded},
+struct MemoryWords : BootMemory {
+  std::string rights{};
+  std::string requests{};
+  std::optional<std::int64_t> forced_at{};
+  // Version 1 has these three for kAllRights.
+  bool holds = false;
+  bool is_granted = false;
+  std::string request{};
+};
+
+constexpr std::string_view kOldMemoryVersion = "memory-1";
+constexpr std::string_view kMemoryVersion = "memory-2";
+constexpr auto kMemoryFields = std::to_array<model::WordField<MemoryWords>>({
+    {.name = "rights", .text = &MemoryWords::rights},
+    {.name = "requests", .text = &MemoryWords::requests},
+    {.name = "forced-at", .number = &MemoryWords::forced_at},
+    {.name = "holds", .flag = &MemoryWords::holds},
+    {.name = "granted", .flag = &MemoryWords::is_granted},
+    {.name = "request", .text = &MemoryWords::request},
+    {.name = "lease-end", .number = &MemoryWords::lease_end},
+    {.name = "running", .number = &MemoryWords::running},
+    {.name = "leaving", .flag = &MemoryWords::is_leaving},
+    {.name = "peer-unguarded", .flag = &MemoryWords::is_peer_unguarded},
 });
+
+// In the order of the enumerators.
+constexpr auto kTenureNames = std::to_array<std::string_view>(
+    {"unsettled", "idle", "asking", "promised", "forced", "recorded"});
+
+/// Leaves out what contradicts the rest, so that a damaged note cannot break an invariant.
+Tenures tenures_in(MemoryWords words) {
+  if (words.holds || words.is_granted) {
+    words.rights = base::cat(kAllRights, words.holds ? "=recorded" : "=promised");
+    words.requests = base::cat(kAllRights, "=", words.request);
+  }
+  Tenures tenures{.forced_at = words.forced_at};
+  const RightMap requests = parse_right_map(words.requests);
+  for (const auto& [right, name] : parse_right_map(words.rights)) {
+    const auto* found = std::ranges::find(kTenureNames, name);
+    if (found == kTenureNames.end() || found == kTenureNames.begin()) continue;
+    const auto tenure = static_cast<Tenure>(found - kTenureNames.begin());
+    if (tenure == Tenure::kForced && !words.forced_at) continue;
+    tenures.of.emplace(right, tenure);
+    const auto request = requests.find(right);
+    if (request != requests.end() && (tenure == Tenure::kAsking || tenure == Tenure::kPromised))
+      tenures.requests.insert(*request);
+  }
+  return tenures;
+}
 
 }  // namespace
 
 std::string to_text(const Promises& promises) {
-  return model::write_words<Promises>(kPromisesVersion, kPromisesFields, promises);
+  PromiseWords words{promises};
+  const auto all = promises.promised.find(kAllRights);
+  const bool has_all = all != promises.promised.end();
+  const bool is_old = promises.promised.size() == (has_all ? 1U : 0U);
+  if (!is_old) words.list = list_text(promises.promised);
+  if (is_old && has_all) words.waiver = all->second;
+  return model::write_words<PromiseWords>(is_old ? kOldPromisesVersion : kPromisesVersion,
+                                          kPromisesFields, words);
 }
 
 std::string to_text(const BootMemory& memory) {
-  return model::write_words<BootMemory>(kMemoryVersion, kMemoryFields, memory);
+  RightMap rights;
+  for (const auto& [right, tenure] : memory.tenures.of)
+    rights.emplace(right, kTenureNames.at(static_cast<std::size_t>(tenure)));
+  return model::write_words<MemoryWords>(
+      kMemoryVersion, kMemoryFields,
+      {memory, list_text(rights), list_text(memory.tenures.requests), memory.tenures.forced_at});
 }
 
 std::optional<Promises> parse_promises(std::string_view text) {
-  return model::read_words<Promises>(kPromisesVersion, kPromisesFields, text);
+  auto words = model::read_words<PromiseWords>(kPromisesVersion, kPromisesFields, text);
+  if (!words) words = model::read_words<PromiseWords>(kOldPromisesVersion, kPromisesFields, text);
+  if (!words) return std::nullopt;
+  words->promised = parse_right_map(words->list);
+  if (!words->waiver.empty()) words->promised.emplace(kAllRights, words->waiver);
+  return static_cast<const Promises&>(*words);
 }
 
 std::optional<BootMemory> parse_boot_memory(std::string_view text) {
-  return model::read_words<BootMemory>(kMemoryVersion, kMemoryFields, text);
+  auto words = model::read_words<MemoryWords>(kMemoryVersion, kMemoryFields, text);
+  if (!words) words = model::read_words<MemoryWords>(kOldMemoryVersion, kMemoryFields, text);
+  if (!words) return std::nullopt;
+  words->tenures = tenures_in(*words);
+  return static_cast<const BootMemory&>(*words);
 }
 
 }  // namespace systole::witness

@@ -1,32 +1,47 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "fencing/witness/core/right_names.h"
+
 namespace systole::witness {
 
-/// What a guard keeps on its disk. Only a waiver waits for the disk, so a node with a full or
+/// What a guard keeps on its disk. Only a promise waits for the disk, so a node with a full or
 /// stalled /var can still take over.
 struct Promises {
-  std::string waiver{};    ///< the peer's token: this node does not take the record
-  std::string deposed{};   ///< a token: the peer counts as fenced, and has not accepted that yet
-  bool overrides = false;  ///< a person has made this node sole, and the record does not say so yet
-  std::string id{};        ///< of the record
+  RightMap promised{};    ///< the rights that this node leaves to its peer, with the peer's tokens
+  std::string deposed{};  ///< a token: the peer counts as fenced, and has not accepted that yet
+  std::string id{};       ///< of the record
   std::optional<std::int64_t> revision{};  ///< the highest that this node has seen
 
   bool operator==(const Promises&) const = default;
 };
 
+/// This node's relation to one right. It owns the right in the last three.
+enum class Tenure : std::uint8_t {
+  kUnsettled,  ///< it may have used the right, for example before its boot
+  kIdle,       ///< the right protects nothing of this node, so the peer may have it
+  kAsking,
+  kPromised,  ///< the peer has saved its promise
+  kForced,    ///< a person has decided
+  kRecorded,  ///< the witness has acknowledged this node's write
+};
+
+struct Tenures {
+  std::map<std::string, Tenure, std::less<>> of{};  ///< a right that is not here is unsettled
+  RightMap requests{};                              ///< the tokens of the promises that it wants
+  std::optional<std::int64_t> forced_at{};          ///< the revision that the person has overruled
+
+  bool operator==(const Tenures&) const = default;
+};
+
 /// What outlasts a restart of the guard, but not a boot. The defaults are those after a boot.
 struct BootMemory {
-  bool holds = false;       ///< the witness has acknowledged this node's write of its own name
-  std::string request{};    ///< the token of the waiver that this node wants or uses
-  bool is_granted = false;  ///< the peer has saved that waiver
-  /// No mirror has writes from an earlier boot that only this node's being sole protects.
-  bool is_past_settled = false;
-  std::string owed{};  ///< the mirrors that may have written alone, separated by commas
+  Tenures tenures{};
   std::optional<std::int64_t> lease_end{};  ///< in milliseconds since the boot
   std::optional<std::int64_t> running{};    ///< Observation::running; it never falls in a hold
   bool is_leaving = false;
@@ -35,7 +50,8 @@ struct BootMemory {
   bool operator==(const BootMemory&) const = default;
 };
 
-/// One line each. Parsing gives nothing for another version.
+/// One line each. Parsing also takes the version of release 0.5, and gives nothing for a later one.
+/// The promises are written in that version whenever it can express them.
 std::string to_text(const Promises& promises);
 std::string to_text(const BootMemory& memory);
 std::optional<Promises> parse_promises(std::string_view text);

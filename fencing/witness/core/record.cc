@@ -1,83 +1,62 @@
 #include "fencing/witness/core/record.h"
 
 #include <algorithm>
-#include <utility>
 
-#include "lib/model/witness.h"
+#include "lib/base/strings.h"
 
 namespace systole::witness {
 namespace {
 
-constexpr Milliseconds kReadInterval{1000};
-constexpr Milliseconds kRetryPause{250};
-constexpr Milliseconds kProbeInterval{10000};
-constexpr Milliseconds kSilenceLimit{2500};
-/// One write also fails whenever the network does.
-constexpr int kFailedWritesLimit = 2;
+constexpr std::string_view kOldRecordVersion = "systole-witness-1";
+constexpr std::string_view kRecordVersion = "systole-witness-2";
 
 }  // namespace
 
-void RecordView::start_over(Milliseconds now) {
-  const std::optional<RecordCall::Kind> pending = pending_;
-  *this = RecordView(now, 0);
-  pending_ = pending;
-  ignores_pending_ = pending.has_value();
+std::string_view Record::owner_of(std::string_view right) const {
+  auto found = owners.find(right);
+  if (found == owners.end() && rights_overlap(right, kAllRights)) found = owners.find(kAllRights);
+  return found == owners.end() ? std::string_view() : found->second;
 }
 
-std::optional<RecordCall> RecordView::next_call(Milliseconds now,
-                                                const std::optional<std::string>& wanted,
-                                                bool may_probe) {
-  if (pending_) return std::nullopt;
-  RecordCall call;
-  if (is_current_ && wanted && now >= next_write_) {
-    call = {RecordCall::Kind::kWrite, *wanted, revision_};
-    next_write_ = now + kRetryPause;
-  } else if (now >= next_read_) {
-    next_read_ = now + kReadInterval;
-  } else if (is_current_ && may_probe && now >= next_probe_) {
-    call.kind = RecordCall::Kind::kProbe;
-    next_probe_ = now + kProbeInterval;
+bool Record::names_other(std::string_view right, std::string_view node) const {
+  if (right != kAllRights) return !owner_of(right).empty() && owner_of(right) != node;
+  return std::ranges::any_of(owners, [&](const auto& entry) {
+    return entry.second != node && rights_overlap(right, entry.first);
+  });
+}
+
+void Record::assign(const std::string& right, const std::string& node) {
+  if (right == kAllRights) {
+    std::erase_if(owners, [&](const auto& entry) {
+      return entry.second != node && rights_overlap(right, entry.first);
+    });
   } else {
-    return std::nullopt;
+    is_old_format = false;
   }
-  pending_ = call.kind;
-  called_at_ = now;
-  return call;
+  owners[right] = node;
 }
 
-std::optional<Milliseconds> RecordView::finish(Milliseconds now, const RecordResult& result) {
-  const std::optional<RecordCall::Kind> kind = std::exchange(pending_, std::nullopt);
-  if (std::exchange(ignores_pending_, false) || !kind) return std::nullopt;
-  std::string fault = result.trouble;
-  if (fault.empty() && result.revision < revision_) fault = model::witness_trouble::kRolledBack;
-  is_current_ = fault.empty();
-  if (kind == RecordCall::Kind::kRead) {
-    read_trouble_ = fault;
-  } else {
-    failed_writes_ = is_current_ ? 0 : std::min(failed_writes_ + 1, kFailedWritesLimit);
-  }
-  if (!is_current_) {
-    // The first failure is repeated soon, because the next member of the etcd may work.
-    if (!is_silent(now)) next_read_ = called_at_ + kRetryPause;
-    next_probe_ = now + kReadInterval;
-    return std::nullopt;
-  }
-  has_answered_ = true;
-  answered_at_ = now;
-  holder_ = result.holder;
-  revision_ = result.revision;
-  return called_at_;
+void Record::give_back(std::string_view right, std::string_view node) {
+  const auto found = owners.find(right);
+  if (found != owners.end() && found->second == node) owners.erase(found);
 }
 
-bool RecordView::is_silent(Milliseconds now) const {
-  return now - answered_at_ > kSilenceLimit;
+std::string to_text(const Record& record) {
+  if (record.owners.empty())
+    return std::string(record.is_old_format ? kOldRecordVersion : kRecordVersion);
+  return record.is_old_format
+             ? base::cat(kOldRecordVersion, " holder=", record.owner_of(kAllRights))
+             : base::cat(kRecordVersion, " ", list_text(record.owners));
 }
 
-std::string RecordView::trouble(Milliseconds now) const {
-  if (is_silent(now) || !has_answered_) {
-    return read_trouble_.empty() ? std::string(model::witness_trouble::kSilent) : read_trouble_;
-  }
-  return std::string(failed_writes_ == kFailedWritesLimit ? model::witness_trouble::kReadOnly : "");
+std::optional<Record> parse_record(std::string_view text) {
+  const std::vector<std::string_view> words = base::split(text, " \t\r\n");
+  Record record{.owners = parse_right_map(words.size() == 2 ? words[1] : ""),
+                .is_old_format = text.starts_with(kOldRecordVersion)};
+  if (record.is_old_format && !record.owners.empty())
+    record.owners = {{std::string(kAllRights), record.owners.begin()->second}};
+  // A damaged record must not pass for one that names nobody.
+  return to_text(record) == text ? std::optional(record) : std::nullopt;
 }
 
 }  // namespace systole::witness

@@ -3,14 +3,39 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
+#include "fencing/witness/core/right_names.h"
 #include "lib/base/duration.h"
 
 namespace systole::witness {
 
 using base::Milliseconds;
 
-/// The shell gives a call up after this time. Its write may still take effect later.
+/// What the witness stores. A mirror without an entry has two current copies.
+struct Record {
+  RightMap owners{};
+  /// Version 1, which release 0.5 can read. It has no other entry than kAllRights.
+  bool is_old_format = false;
+
+  /// Empty for nobody.
+  std::string_view owner_of(std::string_view right) const;
+  /// Whether another node than `node` has the right, or a part of it.
+  bool names_other(std::string_view right, std::string_view node) const;
+  void assign(const std::string& right, const std::string& node);
+  /// Does nothing unless the entry names `node`.
+  void give_back(std::string_view right, std::string_view node);
+
+  bool operator==(const Record&) const = default;
+};
+
+/// The value of the key in etcd, such as "systole-witness-2 current:db=node1,holder=node1".
+/// Version 1 is "systole-witness-1", with " holder=NODE" for kAllRights.
+std::string to_text(const Record& record);
+/// Nothing for a damaged record or a later version.
+std::optional<Record> parse_record(std::string_view text);
+
+/// The shell gives a read or a write up after this time. Its write may still take effect later.
 inline constexpr Milliseconds kCallTimeout{2000};
 
 /// One request to the witness.
@@ -18,61 +43,21 @@ struct RecordCall {
   enum class Kind : std::uint8_t {
     kRead,
     kWrite,  ///< only if the record still has `revision`
-    kProbe,  ///< a write whose condition is never true; it fails if the witness is full
+    kProbe,  ///< a read that fails if the witness could not write
   };
   Kind kind = Kind::kRead;
-  std::string holder{};
+  Record record{};
   std::int64_t revision = 0;
 };
 
 /// Each call gets exactly one. Without trouble, it has the record as it was after the call.
 struct RecordResult {
   std::string trouble{};  ///< one of model::witness_trouble
+  /// With trouble: one of several members has accepted a new connection, so the network works.
+  bool was_reached = false;
   bool was_written = false;
-  std::string holder{};
+  Record record{};
   std::int64_t revision = 0;
-};
-
-/// What this node knows of one record. It makes one call at a time.
-class RecordView {
- public:
-  /// A record below `revision` counts as rolled back.
-  RecordView(Milliseconds now, std::int64_t revision) : answered_at_(now), revision_(revision) {}
-
-  /// The settings name another record. The result of a call that is under way is ignored.
-  void start_over(Milliseconds now);
-
-  /// The acknowledgement of a write that is under way will be ignored.
-  void abandon_write() { ignores_pending_ |= pending_ == RecordCall::Kind::kWrite; }
-
-  /// `wanted` is the holder to write. A probe can delay the next read, so it needs `may_probe`.
-  std::optional<RecordCall> next_call(Milliseconds now, const std::optional<std::string>& wanted,
-                                      bool may_probe);
-
-  /// If the result is a valid record, returns when its call began.
-  std::optional<Milliseconds> finish(Milliseconds now, const RecordResult& result);
-
-  /// Whether the last call has returned the record.
-  bool is_current() const { return is_current_; }
-  bool is_silent(Milliseconds now) const;
-  std::string trouble(Milliseconds now) const;
-  const std::string& holder() const { return holder_; }
-  std::int64_t revision() const { return revision_; }
-
- private:
-  std::optional<RecordCall::Kind> pending_;
-  bool ignores_pending_ = false;
-  Milliseconds called_at_{};
-  Milliseconds next_read_{};
-  Milliseconds next_write_{};
-  Milliseconds next_probe_{};
-  Milliseconds answered_at_;
-  bool has_answered_ = false;
-  bool is_current_ = false;
-  int failed_writes_ = 0;
-  std::string read_trouble_;
-  std::string holder_;
-  std::int64_t revision_;
 };
 
 }  // namespace systole::witness

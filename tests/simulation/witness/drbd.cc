@@ -86,7 +86,7 @@ void DrbdModel::attach(std::size_t side) {
 void DrbdModel::degrade(std::size_t side, DiskState state) {
   Side& own = at(side);
   own.state.disk = state;
-  own.events.was_degraded = own.events.was_behind = true;
+  own.events.was_degraded = true;
   changed(side, state == DiskState::kDiskless ? "diskless" : "behind");
 }
 
@@ -121,7 +121,7 @@ void DrbdModel::shake_hands() {
     for (const std::size_t side : {0U, 1U}) lose_link(side, mirror::Link::kStandAlone);
     return;
   }
-  target.events.was_degraded = target.events.was_behind = true;
+  target.events.was_degraded = true;
   resync_end_ = world_.now() + world_.between(0s, world_.chance(80) ? 2s : 15s);
   establish(source, mirror::Link::kSyncSource);
   establish(1 - source, mirror::Link::kSyncTarget);
@@ -161,7 +161,7 @@ void DrbdModel::finish_resync(std::size_t source) {
   const bool is_resync = at(source).state.link == mirror::Link::kSyncSource;
   if (is_resync && !from.missing.empty())
     world_.violate("a resync of ", name_, " has lost a completed write");
-  if (from.resyncs != to.resyncs) {
+  if (std::exchange(to.needs_all_blocks, false) || from.resyncs != to.resyncs) {
     room_.note(1 - source, "full resyncs");
     to.missing.clear();
   }
@@ -182,7 +182,6 @@ void DrbdModel::up(std::size_t side) {
   if (std::exchange(own.is_up, true)) return;
   attach(side);
   own.events = {};
-  if (own.has_disk()) own.state.link = mirror::Link::kConnecting;
 }
 
 void DrbdModel::lose_power(std::size_t side) {
@@ -208,10 +207,19 @@ bool DrbdModel::down(std::size_t side) {
   return true;
 }
 
-void DrbdModel::run(std::size_t side, mirror::Job job) {
+bool DrbdModel::run(std::size_t side, mirror::Job job) {
   mirror::DrbdState& state = at(side).state;
   if (job == mirror::Job::kDisconnect) lose_link(side, mirror::Link::kStandAlone);
   if (job == mirror::Job::kAttach) attach(side);
+  if (job == mirror::Job::kInvalidate) {
+    if (state.link != mirror::Link::kStandAlone || state.is_primary || !at(side).has_disk())
+      return false;
+    at(side).disk.needs_all_blocks = true;
+    at(side).disk.has_changes = false;
+    state.peer_disk = DiskState::kUnknown;
+    room_.note(side, "invalidations");
+    degrade(side, DiskState::kInconsistent);
+  }
   if (job == mirror::Job::kOutdate && !state.is_linked() && !state.is_primary &&
       state.disk >= DiskState::kConsistent)
     degrade(side, DiskState::kOutdated);
@@ -219,6 +227,7 @@ void DrbdModel::run(std::size_t side, mirror::Job job) {
     state.link = mirror::Link::kConnecting;
     changed(side, "connecting");
   }
+  return true;
 }
 
 bool DrbdModel::promote(std::size_t side) {

@@ -21,6 +21,7 @@ class DrbdModel {
     std::set<std::uint64_t> missing;  ///< the truth
     std::set<std::uint64_t> bitmap;   ///< the blocks that the next resync copies
     std::uint64_t resyncs = 0;        ///< stands for the history of DRBD's generations
+    bool needs_all_blocks = false;
     bool has_new_generation = false;
     bool has_changes = false;  ///< in that generation
     bool is_crashed_primary = false;
@@ -38,6 +39,8 @@ class DrbdModel {
     bool is_up = false;
     mirror::DrbdState state;
     mirror::DrbdEvents events;
+    /// The watcher's private attribute, which outlasts the watcher but not a boot.
+    std::optional<mirror::WriteCount> published_count;
     std::uint64_t writes = 0;  ///< the kernel's counter
     bool runs_handler = false;
     Microseconds link_timeout{};
@@ -55,10 +58,11 @@ class DrbdModel {
   /// Call it several times a second.
   void tick();
 
+  /// It does not connect.
   void up(std::size_t side);
   void lose_power(std::size_t side);
-  void run(std::size_t side, mirror::Job job);
   // These return false if the command fails or blocks.
+  bool run(std::size_t side, mirror::Job job);
   bool down(std::size_t side);
   bool promote(std::size_t side);
   bool demote(std::size_t side);

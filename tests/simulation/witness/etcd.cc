@@ -29,7 +29,7 @@ void EtcdModel::create_record() {
   world_.trace("the witness gets a new record");
   is_wiped_ = false;
   id_ += "a";
-  holder_.clear();
+  record_ = {.is_old_format = true};
   revision_ = 1;
 }
 
@@ -51,11 +51,13 @@ witness::RecordResult EtcdModel::apply(const std::string& record,
     return {.trouble = std::string(model::witness_trouble::kReadOnly)};
   const bool writes = request.kind == Kind::kWrite && request.revision == revision_;
   if (writes) {
-    holder_ = request.holder;
+    const std::optional<witness::Record> stored = witness::parse_record(to_text(request.record));
+    if (stored != request.record) world_.violate("a guard has written a damaged record");
+    record_ = request.record;
     ++revision_;
-    world_.trace("the record names ", holder_.empty() ? "nobody" : holder_);
+    world_.trace("the record is ", to_text(record_));
   }
-  return {.was_written = writes, .holder = holder_, .revision = revision_};
+  return {.was_written = writes, .record = record_, .revision = revision_};
 }
 
 }  // namespace systole::simulation

@@ -23,7 +23,7 @@ class EtcdModel {
   /// What the set-up command does: a record with a new id.
   void create_record();
   const std::string& id() const { return id_; }
-  const std::string& holder() const { return holder_; }
+  const witness::Record& record() const { return record_; }
 
   Spell dead;
   Spell slow;  ///< requests and answers are late or lost
@@ -38,7 +38,7 @@ class EtcdModel {
   World& world_;
   bool is_wiped_ = false;
   std::string id_ = "a";
-  std::string holder_;
+  witness::Record record_{.is_old_format = true};
   std::int64_t revision_ = 1;
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "fencing/shell/standing.h"
+#include "fencing/witness/configuration.h"
 
 namespace systole::simulation {
 
@@ -28,13 +29,15 @@ GuardDaemon::GuardDaemon(Room& room, std::size_t side, EtcdModel& etcd, Kernel k
 
 void GuardDaemon::start() {
   process_.begin();
+  const auto promises = witness::parse_promises(to_text(guard_ ? guard_->promises() : on_disk_));
+  const auto memory = witness::parse_boot_memory(guard_ ? to_text(guard_->memory()) : "");
   guard_ = std::make_unique<witness::Guard>(base::cat(process_.lives()), machine_.clock().steady(),
-                                            guard_ ? guard_->promises() : on_disk_,
-                                            guard_ ? guard_->memory() : witness::BootMemory());
+                                            promises.value_or(witness::Promises()),
+                                            memory.value_or(witness::BootMemory()));
   seen_ = {
       .name = machine_.name(), .running = guard_->memory().running.value_or(0), .saved = on_disk_};
   last_message_.clear();
-  has_read_cib_ = is_saving_ = false;
+  is_saving_ = false;
   if (has_corosync_) link_.join(machine_.number(), GroupName::kGuards);
   tick();
 }
@@ -61,7 +64,7 @@ void GuardDaemon::read_cib(xml::Element root, const cib::WitnessScope& scope) {
   if (!process_.alive()) return;
   seen_.has_manager = static_cast<bool>(root);
   if (!root) return;
-  has_read_cib_ = true;
+  seen_.configuration = witness::read_configuration(root, seen_.name, scope);
   board_.exempt = scope.exempt;
   seen_.is_drained = fencing::read_standing(root, seen_.name) == fencing::Standing::kDrained;
   std::int64_t running = 0;
@@ -84,10 +87,8 @@ void GuardDaemon::tick() {
 bool GuardDaemon::step(const witness::Event& event) {
   seen_.now = machine_.clock().steady();
   seen_.id = etcd_.id();
-  seen_.unsynced.reset();
-  if (has_read_cib_) seen_.unsynced.emplace();
   kernel_.observe(seen_);
-  const bool was_granted = guard_->memory().is_granted;
+  const std::size_t promises = guard_->promises().promised.size();
   const witness::Decision decision = guard_->step(seen_, event);
   if (decision.must_reset) {
     room_.note(side_, "resets by the guard");
@@ -95,7 +96,7 @@ bool GuardDaemon::step(const witness::Event& event) {
     machine_.reset_soon();
     return false;
   }
-  if (!was_granted && guard_->memory().is_granted) room_.note(side_, "waivers");
+  if (guard_->promises().promised.size() > promises) room_.note(side_, "promises");
   publish(decision, std::holds_alternative<witness::Tick>(event));
   if (decision.call) call(*decision.call);
   if (decision.message) {
@@ -114,7 +115,10 @@ void GuardDaemon::publish(const witness::Decision& decision, bool is_tick) {
     board_.report = decision.report;
   }
   const bool had_lease = board_.has_lease(seen_.now);
-  const bool is_renewed = std::exchange(board_.lease_end, decision.lease_end) != decision.lease_end;
+  const bool is_renewed =
+      board_.lease_end != decision.lease_end || board_.is_armed != decision.needs_lease;
+  board_.lease_end = decision.lease_end;
+  board_.is_armed = decision.needs_lease;
   if (!had_lease && board_.has_lease(seen_.now)) ++board_.lapses;
   if ((is_renewed || is_tick) && kernel_.renew_addresses()) ++board_.lapses;
   board_.is_active = decision.is_active;

@@ -14,7 +14,7 @@ namespace systole::simulation {
 class GuardDaemon {
  public:
   struct Kernel {
-    std::function<void(witness::Observation&)> observe;  ///< the addresses, mirrors and marks
+    std::function<void(witness::Observation&)> observe;  ///< the addresses, units and mirrors
     std::function<bool()> renew_addresses;               ///< returns whether one had expired
   };
 
@@ -59,7 +59,6 @@ class GuardDaemon {
 
   witness::Observation seen_;
   std::string last_message_;
-  bool has_read_cib_ = false;
   bool is_saving_ = false;
 };
 

@@ -28,9 +28,9 @@ MirrorAgent::MirrorAgent(Room& room, std::size_t side, DrbdModel& drbd, GuardDae
 }
 
 Task MirrorAgent::take_snapshot() {
-  return [this, disk = drbd_.take_snapshot(side_), was_marked = is_marked_] {
+  return [this, disk = drbd_.take_snapshot(side_), count = count_] {
     drbd_.restore(side_, disk);
-    is_marked_ = was_marked;
+    count_ = count;
   };
 }
 
@@ -53,17 +53,28 @@ std::optional<ExitCode> MirrorAgent::act(const executor::Operation& operation,
                                          Microseconds elapsed) {
   const std::string& action = operation.action;
   if (action == "stop") return stop();
-  if (action == "start") drbd_.up(side_);
+  if (action == "start") return start(elapsed);
   if (!device_.is_up) return ExitCode::kNotRunning;
   ensure_watcher();
   if (action == "promote") return promote(elapsed > operation.timeout / 4);
   if (action == "monitor" && device_.state.is_primary) return ExitCode::kRunningPromoted;
   if (action == "demote" && !drbd_.demote(side_)) return std::nullopt;
-  if (action == "start") {
-    if (device_.state.link == mirror::Link::kConnecting && elapsed < 5s) return std::nullopt;
-    step();
-    if (!is_published_ && elapsed < 10s) return std::nullopt;
+  return ExitCode::kOk;
+}
+
+std::optional<ExitCode> MirrorAgent::start(Microseconds elapsed) {
+  if (!device_.is_up) has_tried_to_connect_ = false;
+  drbd_.up(side_);
+  ensure_watcher();
+  step();
+  if (!is_published_ && elapsed < 10s) return std::nullopt;
+  if (!std::exchange(has_tried_to_connect_, true) && device_.has_disk() &&
+      step(mirror::Request::kConnect) == mirror::Answer::kYes) {
+    drbd_.run(side_, mirror::Job::kConnect);
+    wake();
+    return std::nullopt;
   }
+  if (device_.state.link == mirror::Link::kConnecting && elapsed < 5s) return std::nullopt;
   return ExitCode::kOk;
 }
 
@@ -88,11 +99,15 @@ std::optional<ExitCode> MirrorAgent::stop() {
 void MirrorAgent::ensure_watcher() {
   if (watcher_.alive()) return;
   watcher_.begin();
-  copy_ = std::make_unique<mirror::Copy>(base::cat(watcher_.lives()), mirror::VerifyRecord());
+  copy_ = std::make_unique<mirror::Copy>(base::cat(side_, "-", watcher_.lives()),
+                                         mirror::VerifyRecord());
   if (!has_cib_) cluster_ = {};
   device_.events = {};
   sent_.clear();
-  asks_guard_ = is_job_running_ = false;
+  question_ = mirror::GuardQuestion::kNone;
+  peer_count_.reset();
+  next_exchange_ = {};
+  is_job_running_ = is_storing_ = was_invalidated_ = false;
   tick();
 }
 
@@ -105,48 +120,70 @@ void MirrorAgent::wake() {
   watcher_.later(world_.between(100us, 10ms), [this] { step(); });
 }
 
+mirror::WitnessFacts MirrorAgent::ask_guard() {
+  const model::GuardRequest request = question_ == mirror::GuardQuestion::kOverride
+                                          ? model::GuardRequest::kOverride
+                                          : model::GuardRequest::kWriteAlone;
+  const bool permits =
+      question_ != mirror::GuardQuestion::kNone && guard_.ask(request, drbd_.name());
+  return {.is_used = true,
+          .is_listed = guard_.board().report.is_listed(drbd_.name()),
+          .permits = permits};
+}
+
+mirror::WriteCounts MirrorAgent::exchange_counts(bool is_urgent) {
+  if (cluster_.peer_node != mirror::PeerNode::kOnline) {
+    peer_count_.reset();
+    next_exchange_ = {};
+  } else if (is_urgent || world_.now() >= next_exchange_ || device_.published_count != count_) {
+    next_exchange_ = world_.now() + 2s;
+    device_.published_count = count_;
+    if (room_.nodes_can_talk()) peer_count_ = drbd_.at(1 - side_).published_count;
+  }
+  return {count_, peer_count_};
+}
+
 mirror::Answer MirrorAgent::step(mirror::Request request) {
   if (!watcher_.alive() || watcher_.hangs()) return mirror::Answer::kWait;
-  const mirror::Observation seen{
-      .now = machine_.clock().steady(),
-      .drbd = device_.state,
-      .events = std::exchange(device_.events, {}),
-      .cluster = cluster_,
-      .is_job_running = is_job_running_,
-      .witness = {
-          .is_used = true,
-          .is_barred = guard_.board().report.is_barred,
-          .permits = asks_guard_ && guard_.ask(model::GuardRequest::kWriteAlone, drbd_.name()),
-          .is_marked = is_marked_}};
+  const mirror::Observation seen{.now = machine_.clock().steady(),
+                                 .drbd = device_.state,
+                                 .events = std::exchange(device_.events, {}),
+                                 .cluster = cluster_,
+                                 .activity = {.writes = device_.writes},
+                                 .is_job_running = is_job_running_,
+                                 .was_invalidated = std::exchange(was_invalidated_, false),
+                                 .witness = ask_guard(),
+                                 .counts = exchange_counts(request == mirror::Request::kConnect ||
+                                                           request == mirror::Request::kPromote)};
   const mirror::Decision decision = copy_->step(seen, {}, request);
-  asks_guard_ = decision.asks_guard;
-  if (!store_mark(decision.is_marked)) publish(decision);
+  if (std::exchange(question_, decision.question) != decision.question &&
+      question_ != mirror::GuardQuestion::kNone)
+    wake();
+  publish(decision);
+  store_count(decision.count);
   if (decision.job != mirror::Job::kNone) {
     is_job_running_ = true;
     watcher_.later(world_.between(5ms, 200ms), [this, job = decision.job] {
       is_job_running_ = false;
-      drbd_.run(side_, job);
+      if (drbd_.run(side_, job) && job == mirror::Job::kInvalidate) was_invalidated_ = true;
     });
   }
-  return watcher_.hangs() ? mirror::Answer::kWait : decision.answer;
+  return decision.answer;
 }
 
-/// Returns whether the mark changes. The watcher waits for a stalled disk.
-bool MirrorAgent::store_mark(bool wanted) {
+void MirrorAgent::store_count(const std::optional<mirror::WriteCount>& wanted) {
   const Room::Place& place = room_.places.at(side_);
-  if (wanted == is_marked_ || (wanted && room_.has(place.var_full)) ||
-      room_.has(place.var_read_only))
-    return false;
-  if (room_.has(place.var_stalled)) watcher_.hang(room_.rest_of(place.var_stalled));
-  watcher_.run([this, wanted] {
-    world_.trace(settings_.node, wanted ? " marks " : " unmarks ", drbd_.name());
-    is_marked_ = wanted;
-    wake();
+  if (!wanted || wanted == count_ || room_.has(place.var_full) || room_.has(place.var_read_only) ||
+      std::exchange(is_storing_, true))
+    return;
+  watcher_.later(room_.rest_of(place.var_stalled) + world_.between(1ms, 50ms), [this, wanted] {
+    count_ = wanted;
+    is_storing_ = false;
   });
-  return true;
 }
 
 void MirrorAgent::publish(const mirror::Decision& decision) {
+  state_ = decision.state;
   is_published_ = has_cib_;
   if (!has_cib_) return;
   set_attribute(base::cat(mirror::kPeerMessagePrefix, drbd_.name()), to_text(decision.message));

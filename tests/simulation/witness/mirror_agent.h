@@ -18,12 +18,9 @@ class MirrorAgent {
 
   Process& watcher() { return watcher_; }
   DrbdModel& drbd() { return drbd_; }
-  bool is_marked() const { return is_marked_; }
   /// This copy could take over.
-  bool is_current() const { return is_marked_ && device_.state.is_in_sync(); }
+  bool is_current() const { return state_ == "current" && device_.state.is_in_sync(); }
   void consent() { step(mirror::Request::kConsent); }
-  /// What the set-up of a new mirror with this name deletes.
-  void forget() {}
   Task take_snapshot();
   /// `root` is null while no controller serves.
   void read_cib(xml::Element root, const mirror::FencingFacts& facts);
@@ -42,7 +39,10 @@ class MirrorAgent {
   void tick();
   void wake();
   mirror::Answer step(mirror::Request request = mirror::Request::kNone);
-  bool store_mark(bool wanted);
+  std::optional<model::ExitCode> start(Microseconds elapsed);
+  mirror::WitnessFacts ask_guard();
+  mirror::WriteCounts exchange_counts(bool is_urgent);
+  void store_count(const std::optional<mirror::WriteCount>& wanted);
   void publish(const mirror::Decision& decision);
   void set_attribute(const std::string& name, const std::string& value);
 
@@ -54,7 +54,8 @@ class MirrorAgent {
   DrbdModel::Side& device_;
   GuardDaemon& guard_;
   mirror::Settings settings_;
-  bool is_marked_ = false;  ///< on the disk
+  std::optional<mirror::WriteCount> count_;  ///< on the disk
+  bool has_tried_to_connect_ = false;        ///< in the present start
 
   Process watcher_;
   std::unique_ptr<mirror::Copy> copy_;
@@ -63,7 +64,12 @@ class MirrorAgent {
   std::map<std::string, std::string> shown_;
   std::map<std::string, Sent> sent_;
   bool is_published_ = false;
-  bool asks_guard_ = false;
+  std::string state_;
+  mirror::GuardQuestion question_ = mirror::GuardQuestion::kNone;
+  std::optional<mirror::WriteCount> peer_count_;
+  Microseconds next_exchange_{};
+  bool is_storing_ = false;
+  bool was_invalidated_ = false;
   bool is_job_running_ = false;
 };
 

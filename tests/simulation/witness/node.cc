@@ -116,7 +116,10 @@ void WitnessNode::on_power_loss() {
   system_.end();
   guard_.lose_power();
   kill_watchers();
-  for (MirrorAgent& copy : copies_) copy.drbd().lose_power(side_);
+  for (MirrorAgent& copy : copies_) {
+    copy.drbd().lose_power(side_);
+    copy.drbd().at(side_).published_count.reset();
+  }
   for (Service& service : services_) {
     if (std::exchange(service, {}).runs_program) ++interruptions_;
   }
@@ -177,19 +180,22 @@ void WitnessNode::read_cib() {
 
 void WitnessNode::observe(witness::Observation& seen) {
   seen.in_kernel = std::ranges::count(services_, true, &Service::claims_address);
-  if (!seen.unsynced) return;
-  seen.is_stale = !scope_.mirrors.empty() && !scope_.has_unmirrored_service &&
-                  std::ranges::none_of(copies_, &MirrorAgent::is_marked);
+  if (!seen.has_manager)
+    seen.in_kernel += std::ranges::count(services_, true, &Service::runs_program);
+  seen.copies.clear();
   for (MirrorAgent& copy : copies_) {
-    if (std::ranges::count(scope_.mirrors, copy.drbd().name()) == 0) continue;
-    const mirror::DrbdState& state = copy.drbd().at(side_).state;
-    if (state.is_primary) ++seen.in_kernel;
-    if (!state.is_linked() || !state.is_in_sync()) seen.unsynced->insert(copy.drbd().name());
+    const DrbdModel::Side& device = copy.drbd().at(side_);
+    if (device.state.is_primary) ++seen.in_kernel;
+    if (device.is_up) seen.copies.emplace(copy.drbd().name(), witness::copy_state_of(device.state));
   }
 }
 
+std::chrono::seconds WitnessNode::address_lifetime() const {
+  return guard_.board().is_armed ? std::chrono::seconds(guard_.board().lifetime(now())) : 86400s;
+}
+
 bool WitnessNode::renew_addresses() {
-  const std::chrono::seconds lifetime(guard_.board().lifetime(now()));
+  const std::chrono::seconds lifetime = address_lifetime();
   bool has_restored = false;
   for (Service& service : services_) {
     if (!service.claims_address || lifetime == 0s) continue;
@@ -303,10 +309,10 @@ ExitCode WitnessNode::act_on_address(Service& service, const std::string& action
   if (action == "monitor")
     return world_.now() < service.address_end ? ExitCode::kOk : ExitCode::kNotRunning;
   const bool starts = action == "start";
-  if (starts && !guard_.board().has_lease(now())) return ExitCode::kGenericError;
+  if (starts && guard_.board().is_armed && !guard_.board().has_lease(now()))
+    return ExitCode::kGenericError;
   service.claims_address = starts;
-  service.address_end =
-      world_.now() + std::chrono::seconds(starts ? guard_.board().lifetime(now()) : 0);
+  service.address_end = world_.now() + (starts ? address_lifetime() : 0s);
   return ExitCode::kOk;
 }
 

@@ -62,6 +62,7 @@ class WitnessNode : public Equipment {
   void watch_guard();
   void read_cib();
   void observe(witness::Observation& seen);
+  std::chrono::seconds address_lifetime() const;
   bool renew_addresses();
   witness::Board board_for_hold() const;
   void await_guard(model::GuardRequest request, Microseconds patience,

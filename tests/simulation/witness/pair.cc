@@ -22,7 +22,7 @@ void WitnessPair::tick() {
 }
 
 void WitnessPair::check() {
-  for (std::size_t i = 0; layout.is_fencing_enabled && i < layout.services.size(); ++i) {
+  for (std::size_t i = 0; i < layout.services.size(); ++i) {
     if (nodes[0].has_address(i) && nodes[1].has_address(i))
       world.violate("the address of ", layout.services[i], " is on both nodes");
   }
@@ -43,6 +43,7 @@ void WitnessPair::configure() {
   call.request.input = configuration_of(layout);
   world.show(call.request.input);
   room.machine(room.machine(0).is_working() ? 0 : 1).daemon().post(std::move(call));
+  at.run_for(5s);
 }
 
 std::optional<std::size_t> WitnessPair::server_of(std::size_t service) {
@@ -72,8 +73,14 @@ std::string_view WitnessPair::unsettled() {
         return "a copy is not current";
     }
     if (!report.is_clear || report.is_barred) return "a node stays sole or barred";
-    if (!etcd.is_wiped() && !(report.trouble.empty() && etcd.holder().empty()))
-      return "the record is not free";
+    if (!etcd.is_wiped() && !report.trouble.empty()) return "the witness does not work";
+    if (report.is_peer_unleased) return "a node serves without a lease";
+  }
+  for (const auto& entry : etcd.record().owners) {
+    const bool is_removed = layout.stopped_service && witness::mirror_of_right(entry.first) ==
+                                                          layout.services[*layout.stopped_service];
+    const bool is_unleased = witness::is_lease_right(entry.first) && !layout.is_covered;
+    if (!etcd.is_wiped() && !is_removed && !is_unleased) return "the record is not free";
   }
   return world.now() - world.active_at() < 3s ? "the cluster stays busy" : "";
 }

@@ -13,7 +13,7 @@ class WitnessPair {
 
   /// Boots the machines and configures the cluster.
   void set_up();
-  /// Commits `layout` on a node that works.
+  /// Commits `layout` on a node that works, and lets the change reach the disks.
   void configure();
   /// The side on which a service serves, if any.
   std::optional<std::size_t> server_of(std::size_t service);

@@ -156,7 +156,6 @@ class Story {
     expect_service("after the removal of another");
     if (!pair_.settle()) return;
     pair_.mirrors.back().format();
-    for (WitnessNode& node : pair_.nodes) node.copy(service).forget();
     pair_.layout.stopped_service.reset();
     pair_.layout.is_stopped_service_removed = false;
     pair_.configure();

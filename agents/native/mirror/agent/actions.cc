@@ -122,7 +122,7 @@ Result<Device> find_device(const Call& call) {
   if (!minor) {
     const auto shown = run_tool({"drbdsetup", "events2", "--now", name}, call.timeout() / 2);
     if (!shown) return shown.error().code == Errc::kNoSuchFile ? down : shown.error();
-    minor = base::parse_integer<std::int64_t>(field_of(*shown, "minor:"));
+    minor = base::parse_integer<std::int64_t>(model::field_of(*shown, "minor:"));
   }
   if (!minor) return down;
   const auto read = read_drbd(*minor);
@@ -190,13 +190,26 @@ Result<Device> bring_up(const Call& call) {
   const Result<void> found = prepare_disk(name);
   if (!found && found.error().code != Errc::kNotFound) return found.error();
   tolerate(found);
-  Result<void> started = tool(call, {"drbdadm", found ? "up" : "new-resource", name});
-  if (started && !found) started = tool(call, {"drbdadm", "new-minor", name});
+  // These are the steps of `drbdadm up`, without the connection.
+  Result<void> started = tool(call, {"drbdadm", "new-resource", name});
+  if (started) started = tool(call, {"drbdadm", "new-minor", name});
+  if (started && found) started = tool(call, {"drbdadm", "attach", name});
   auto device = find_device(call);
   if (!device && !started) return started.error();
   // The watcher reports a missing disk or address, and keeps trying.
   tolerate(started);
   return device;
+}
+
+/// DRBD would resync from a copy that has been returned to a snapshot, so the watchers compare the
+/// copies first. If both start together, the one that asks later has the other's count.
+void connect_if_allowed(const Call& call) {
+  const DrbdState state = find_device(call).value_or({}).state;
+  if (state.link != Link::kStandAlone || state.disk == DiskState::kDiskless) return;
+  await_publication(call);
+  const auto answer = ask_watcher(name_of(call), Request::kConnect, kPublicationWait);
+  if (answer && *answer == Answer::kYes)
+    tolerate(tool(call, {"drbdadm", "connect", name_of(call)}));
 }
 
 Result<void> load_driver(const Call& call) {
@@ -221,6 +234,7 @@ Outcome start(const Call& call) {
   const auto device = bring_up(call);
   const auto watched = device ? ensure_watcher(call, *device, call.timeout() / 4) : device.error();
   if (!watched) return native::failed(watched.error());
+  connect_if_allowed(call);
   // A peer that runs connects within this time, and the copies then have their scores.
   static_cast<void>(repeat(kConnectionWait, [&]() -> Result<void> {
     if (find_device(call).value_or({}).state.link != Link::kConnecting) return {};

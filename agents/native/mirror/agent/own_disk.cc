@@ -17,7 +17,6 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
-#include "lib/witness/settings.h"
 #include "lib/witness/state_folder.h"
 
 namespace systole::mirror {
@@ -214,9 +213,9 @@ base::Result<void> OwnDisk::claim(const std::string& path) {
   if (device.label.digest.empty()) return {base::Errc::kIo, "cannot read " + path};
   const DiskRecord record{device.label.copy, device.kind, device.serial, device.place, false, path};
   base::Result<void> done = store_seal(mirror_, "");
-  // The witness's mark vouches for the earlier disk, and would let this one serve alone.
+  // The count vouches for the earlier disk. Beside a witness, it would let this one serve alone.
   if (done && attached_.empty() && device.label.digest != known_.seal)
-    done = witness::erase_state(witness::mark_path(mirror_));
+    done = witness::erase_state(count_path(mirror_));
   if (done) done = store_record(mirror_, record);
   known_.record = record;
   return done ? use(device, false) : done;

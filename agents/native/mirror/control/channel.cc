@@ -13,7 +13,7 @@ namespace {
 
 // In the order of the enumerators.
 constexpr auto kRequestWords = std::to_array<std::string_view>(
-    {"ping", "promote", "write-alone", "consent", "hold", "release"});
+    {"ping", "promote", "write-alone", "consent", "hold", "release", "connect", "discard"});
 constexpr auto kAnswerWords = std::to_array<std::string_view>({"yes", "no", "wait"});
 constexpr Milliseconds kBetweenQuestions{50};
 

@@ -12,7 +12,7 @@
 /// keeps running through a package upgrade, so the words must keep their meaning.
 namespace systole::mirror {
 
-/// "ping", "promote", "write-alone", "consent", "hold" or "release".
+/// "ping", "promote", "write-alone", "consent", "hold", "release", "connect" or "discard".
 std::optional<Request> request_named(std::string_view word);
 
 /// Creates the watcher's socket, in place of any earlier one.

@@ -13,6 +13,8 @@ constexpr Seconds kMeetingTime{10};
 constexpr Seconds kDisklessService{30};
 /// A peer that yields ends the wait sooner than this, which needs no alarm.
 constexpr Seconds kShortestReportedWait{2};
+/// A new watcher has the peer's count by then. Until then, only the agent connects.
+constexpr Seconds kComparisonTime{2};
 constexpr std::int64_t kLowPercent = 10;
 constexpr std::int64_t kEnoughPercent = 12;
 
@@ -22,38 +24,68 @@ Decision Copy::step(const Observation& seen, const Limits& limits, Request reque
   if (request == Request::kPromote) promoting_until_ = seen.now + kPromotionLasts;
   if (request == Request::kHold) repairs_.hold(seen.now);
   if (request == Request::kRelease) repairs_.release();
-  if (request == Request::kConsent && rule_.consent(seen)) has_rival_ = found_split_brain_ = false;
+  if (request == Request::kConsent) consent(seen);
+  if (request == Request::kDiscard) rollback_.discard();
   observe(seen);
 
+  const Repairs::Findings findings{.is_stalled = stall_.is_stalled(),
+                                   .has_split_brain = has_split_brain(seen),
+                                   .may_write_alone = may_write_alone(seen),
+                                   .takes_over = takes_over(seen),
+                                   .may_connect = rollback_.finding() == Rollback::kNone &&
+                                                  running_.elapsed() >= kComparisonTime,
+                                   .has_gone_back = rollback_.has_gone_back(),
+                                   .needs_invalidation = rollback_.needs_invalidation()};
   Decision decision{.state = state_of(seen),
                     .report = report_of(seen),
-                    .message = rule_.message(),
+                    .message = message_of(seen),
                     .can_serve = can_serve(seen),
                     .wants_fencing = wants_fencing(seen, limits),
-                    .proof = rule_.proof(),
-                    .job = repairs_.next_job(seen, {.is_stalled = stall_.is_stalled(),
-                                                    .has_split_brain = has_split_brain(seen),
-                                                    .may_write_alone = may_write_alone(seen),
-                                                    .takes_over = takes_over(seen)}),
+                    .proof = proof(seen),
+                    .job = repairs_.next_job(seen, findings),
                     .answer = answer_to(seen, request),
-                    .is_marked = rule_.is_marked(),
-                    .asks_guard = rule_.asks_guard()};
+                    .question = witness_rule_.question(),
+                    .count = rollback_.wanted_count(),
+                    .rollback = rollback_.finding()};
   if (decision.job == Job::kNone && stall_.is_steady() &&
       verification_.take_turn(seen, limits.verify_days)) {
     decision.job = Job::kVerify;
   }
-  decision.message.can_serve = decision.can_serve;
-  decision.message.is_ready = rule_.has_lease() && stall_.is_steady();
-  decision.message.has_split_brain = found_split_brain_;
   return decision;
+}
+
+/// A person's decision counts, unless the copy is unusable or the peer serves.
+void Copy::consent(const Observation& seen) {
+  const std::optional<PeerMessage>& peer = seen.cluster.peer;
+  if (!seen.cluster.is_known || seen.drbd.is_linked() || seen.drbd.disk < DiskState::kConsistent ||
+      (peer && (peer->is_primary || peer->is_alone || peer->can_serve))) {
+    return;
+  }
+  has_rival_ = found_split_brain_ = false;
+  has_consent_ = true;
+  if (seen.witness.is_used) {
+    witness_rule_.consent();
+  } else {
+    lease_rule_.consent();
+  }
 }
 
 void Copy::observe(const Observation& seen) {
   const DrbdState& drbd = seen.drbd;
   stall_.observe(seen.activity, seen.now);
   verification_.observe(seen);
-  rule_.observe(seen, (drbd.is_primary || seen.now < promoting_until_) && !stall_.is_stalled(),
-                repairs_.is_held(seen.now));
+  has_consent_ = has_consent_ && !drbd.is_linked();
+  rollback_.observe(seen, has_consent_);
+  const bool is_promoted = seen.now < promoting_until_ && !is_barred_by_rollback();
+  const bool wants_to_write = (drbd.is_primary || is_promoted) && !stall_.is_stalled();
+  lease_rule_.observe(seen);
+  if (seen.witness.is_used) {
+    lease_rule_.abstain();
+    witness_rule_.observe(seen, wants_to_write);
+  } else {
+    lease_rule_.decide(seen, wants_to_write);
+    witness_rule_ = {};
+  }
   const bool is_peer_alone = seen.cluster.peer && seen.cluster.peer->is_alone;
   has_rival_ = !drbd.is_linked() && (has_rival_ || is_peer_alone);
   found_split_brain_ = !drbd.is_linked() && (found_split_brain_ || seen.events.found_split_brain);
@@ -70,12 +102,32 @@ bool Copy::takes_over(const Observation& seen) const {
 }
 
 bool Copy::has_split_brain(const Observation& seen) const {
-  return found_split_brain_ ||
+  return found_split_brain_ || rollback_.finding() == Rollback::kUnclear ||
          (!seen.drbd.is_linked() && seen.cluster.peer && seen.cluster.peer->has_split_brain);
 }
 
+Proof Copy::proof(const Observation& seen) const {
+  const bool is_only_listed = witness_rule_.is_permitted() && !seen.drbd.is_linked();
+  return is_only_listed ? Proof::kOnlyListed : lease_rule_.proof();
+}
+
+/// Whether a proof would let this copy be promoted while it is disconnected.
+bool Copy::may_take_over(const Observation& seen) const {
+  return seen.witness.is_used ? witness_rule_.may_take_over(seen) && !has_rival_
+                              : lease_rule_.has_lease();
+}
+
+/// The copy is connected, and may be promoted.
+bool Copy::is_complete(const Observation& seen) const {
+  const DrbdState& drbd = seen.drbd;
+  if (!seen.witness.is_used) return lease_rule_.is_complete(drbd);
+  return drbd.is_linked() && (drbd.is_in_sync() || witness_rule_.is_permitted());
+}
+
 bool Copy::may_write_alone(const Observation& seen) const {
-  if (rule_.proof() != Proof::kNone) return true;
+  if (proof(seen) != Proof::kNone) return true;
+  // Beside a witness, DRBD's own flag is no proof.
+  if (seen.witness.is_used) return false;
   // A person may have started the other copy while this one was off, so a peer that is about to
   // start gets the time to say so.
   const bool awaits_peer = seen.cluster.peer_node == PeerNode::kOnline &&
@@ -90,11 +142,11 @@ bool Copy::can_serve(const Observation& seen) const {
     return drbd.is_up_to_date() ||
            (drbd.peer_disk == DiskState::kUpToDate && diskless_.elapsed() < kDisklessService);
   }
-  if (stall_.is_stalled()) return false;
-  if (drbd.is_linked()) return rule_.is_complete(drbd);
+  if (stall_.is_stalled() || is_barred_by_rollback()) return false;
+  if (drbd.is_linked()) return is_complete(seen);
   // The score lets the cluster plan the takeover together with the fencing.
   const bool expects_proof = seen.cluster.fencing != Fencing::kDisabled || seen.cluster.peer;
-  return may_write_alone(seen) || (rule_.may_take_over() && expects_proof);
+  return may_write_alone(seen) || (may_take_over(seen) && expects_proof);
 }
 
 /// Nothing else frees a service that waits for a disk. After a forced detach, DRBD panics the
@@ -109,19 +161,36 @@ bool Copy::wants_fencing(const Observation& seen, const Limits& limits) const {
          cluster.fencing == Fencing::kStopsNode && !cluster.is_in_maintenance;
 }
 
+PeerMessage Copy::message_of(const Observation& seen) const {
+  const DrbdState& drbd = seen.drbd;
+  PeerMessage message = lease_rule_.message();
+  message.is_linked = drbd.is_linked();
+  message.is_primary = drbd.is_primary;
+  // DRBD's flag alone must not keep a peer from serving that is known to have the newer data.
+  const bool is_superseded =
+      !drbd.is_primary && (!seen.witness.is_listed || is_barred_by_rollback());
+  message.is_alone = (drbd.is_ahead() && !is_superseded) || proof(seen) != Proof::kNone;
+  message.can_serve = can_serve(seen);
+  message.is_ready = lease_rule_.has_lease() && stall_.is_steady();
+  message.has_split_brain = found_split_brain_ || rollback_.finding() == Rollback::kUnclear;
+  message.is_intact = drbd.disk >= DiskState::kOutdated;
+  message.uses_witness = seen.witness.is_used;
+  return message;
+}
+
 std::string Copy::state_of(const Observation& seen) const {
   const DrbdState& drbd = seen.drbd;
   if (drbd.disk == DiskState::kDiskless) return "diskless";
   if (drbd.link == Link::kStandAlone || has_split_brain(seen)) return "standalone";
   if (drbd.link == Link::kSyncTarget) return base::cat("syncing ", drbd.percent);
-  if (drbd.disk < DiskState::kConsistent) return "outdated";
+  if (drbd.disk < DiskState::kConsistent || is_barred_by_rollback()) return "outdated";
   if (drbd.is_primary) {
     return suspended_.elapsed() >= kShortestReportedWait ? "disconnected" : "current";
   }
   if (!drbd.is_linked()) return may_write_alone(seen) ? "current" : "disconnected";
-  if (rule_.has_lease() && (seen.witness.is_marked || !rule_.is_marked())) return "current";
-  // Without its lease, the copy could not take over yet.
-  return rule_.is_complete(drbd) ? "syncing 100" : "disconnected";
+  if (lease_rule_.has_lease() && may_take_over(seen)) return "current";
+  // Without its lease or its place on the list, the copy could not take over yet.
+  return is_complete(seen) ? "syncing 100" : "disconnected";
 }
 
 model::MirrorReport Copy::report_of(const Observation& seen) {
@@ -134,9 +203,8 @@ model::MirrorReport Copy::report_of(const Observation& seen) {
       .has_split_brain = has_split_brain(seen),
       .is_stalled = stall_.is_stalled(),
       .verified_at = record().verified};
-  if (const auto limit = rule_.wait_limit(seen.cluster); limit && report.writes_wait) {
-    report.wait_limit = limit->count();
-  }
+  const auto limit = seen.witness.is_used ? std::nullopt : lease_rule_.wait_limit(seen.cluster);
+  if (limit && report.writes_wait) report.wait_limit = limit->count();
   const bool is_blocked = !drbd.is_primary && !drbd.is_linked() && !can_serve(seen) &&
                           drbd.disk >= DiskState::kOutdated && !report.is_stalled &&
                           !(peer && (peer->can_serve || peer->is_alone || peer->is_primary));
@@ -159,18 +227,22 @@ Answer Copy::answer_to(const Observation& seen, Request request) const {
   const DrbdState& drbd = seen.drbd;
   switch (request) {
     case Request::kPromote:
-      if (drbd.is_linked()) {
-        return rule_.is_complete(drbd) && !drbd.is_peer_primary ? Answer::kYes : Answer::kWait;
-      }
+      if (is_barred_by_rollback()) return Answer::kNo;
+      if (drbd.is_linked())
+        return is_complete(seen) && !drbd.is_peer_primary ? Answer::kYes : Answer::kWait;
       if (may_write_alone(seen)) return Answer::kYes;
-      return rule_.may_take_over() || running_.elapsed() < kMeetingTime ? Answer::kWait
-                                                                        : Answer::kNo;
+      return may_take_over(seen) || running_.elapsed() < kMeetingTime ? Answer::kWait : Answer::kNo;
     case Request::kWriteAlone:
       if (may_write_alone(seen)) return Answer::kYes;
       return drbd.is_primary && !drbd.is_linked() ? Answer::kWait : Answer::kNo;
     case Request::kConsent:
-      if (drbd.is_primary || may_write_alone(seen) || rule_.is_complete(drbd)) return Answer::kYes;
+      if (witness_rule_.question() == GuardQuestion::kOverride) return Answer::kWait;
+      if (drbd.is_primary || may_write_alone(seen) || is_complete(seen)) return Answer::kYes;
       return seen.cluster.is_known ? Answer::kNo : Answer::kWait;
+    case Request::kConnect:
+      return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kNo;
+    case Request::kDiscard:
+      return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kWait;
     case Request::kHold:
       return seen.is_job_running ? Answer::kWait : Answer::kYes;
     case Request::kNone:

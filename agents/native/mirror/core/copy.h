@@ -3,10 +3,12 @@
 #include <cstdint>
 #include <string>
 
+#include "agents/native/mirror/core/lease_rule.h"
 #include "agents/native/mirror/core/repairs.h"
+#include "agents/native/mirror/core/rollback.h"
 #include "agents/native/mirror/core/stall.h"
 #include "agents/native/mirror/core/verification.h"
-#include "agents/native/mirror/core/write_rule.h"
+#include "agents/native/mirror/core/witness_rule.h"
 #include "lib/model/mirror_report.h"
 
 namespace systole::mirror {
@@ -25,6 +27,8 @@ enum class Request : std::uint8_t {
   kConsent,     ///< a person wants to go on with this copy
   kHold,        ///< no repairs for now; the answer is yes when none is running
   kRelease,
+  kConnect,  ///< may the agent connect a copy that it has just started?
+  kDiscard,  ///< a person gives this copy up; the answer is yes when no rollback is left
 };
 
 enum class Answer : std::uint8_t { kYes, kNo, kWait };
@@ -39,14 +43,16 @@ struct Decision {
   Proof proof = Proof::kNone;
   Job job = Job::kNone;
   Answer answer = Answer::kYes;
-  bool is_marked = false;   ///< the watcher stores this before it publishes anything
-  bool asks_guard = false;  ///< for the next observation
+  GuardQuestion question = GuardQuestion::kNone;  ///< for the next observation
+  std::optional<WriteCount> count{};              ///< to be stored
+  Rollback rollback = Rollback::kNone;
 };
 
 /// All decisions about the copy of a mirror on this node.
 class Copy {
  public:
-  Copy(std::string run_id, VerifyRecord record) : rule_(std::move(run_id)), verification_(record) {}
+  Copy(const std::string& run_id, VerifyRecord record)
+      : lease_rule_(run_id), rollback_(run_id), verification_(record) {}
 
   Decision step(const Observation& seen, const Limits& limits, Request request = Request::kNone);
 
@@ -54,24 +60,34 @@ class Copy {
 
  private:
   void observe(const Observation& seen);
+  void consent(const Observation& seen);
+  Proof proof(const Observation& seen) const;
+  bool may_take_over(const Observation& seen) const;
+  bool is_complete(const Observation& seen) const;
   bool may_write_alone(const Observation& seen) const;
   bool can_serve(const Observation& seen) const;
+  bool is_barred_by_rollback() const { return rollback_.has_gone_back() && !has_consent_; }
   bool takes_over(const Observation& seen) const;
   bool has_split_brain(const Observation& seen) const;
   bool wants_fencing(const Observation& seen, const Limits& limits) const;
+  PeerMessage message_of(const Observation& seen) const;
   std::string state_of(const Observation& seen) const;
   model::MirrorReport report_of(const Observation& seen);
   Answer answer_to(const Observation& seen, Request request) const;
 
-  WriteRule rule_;
+  // One of these two decides, depending on whether the cluster has a witness.
+  LeaseRule lease_rule_;
+  WitnessRule witness_rule_;
+  RollbackDetector rollback_;
   Repairs repairs_;
   StallDetector stall_;
   Verification verification_;
 
   Milliseconds promoting_until_{};
-  /// The peer has been allowed to write alone. These two last until the copies connect again.
+  /// The peer has been allowed to write alone. These three last until the copies connect again.
   bool has_rival_ = false;
   bool found_split_brain_ = false;
+  bool has_consent_ = false;
   bool is_low_on_space_ = false;
   Stopwatch running_;
   Stopwatch diskless_;

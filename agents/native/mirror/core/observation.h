@@ -4,14 +4,19 @@
 #include <cstdint>
 #include <optional>
 
-#include "agents/native/mirror/core/drbd_state.h"
 #include "agents/native/mirror/core/peer_message.h"
+#include "agents/native/mirror/core/write_count.h"
 #include "lib/base/duration.h"
+#include "lib/model/drbd_state.h"
 
 /// The inputs of the core. The watcher makes an observation each second, and after each event.
 namespace systole::mirror {
 
 using base::Milliseconds;
+using model::DiskState;
+using model::DrbdEvents;
+using model::DrbdState;
+using model::Link;
 using Seconds = std::chrono::seconds;
 
 /// A longer time between two observations means that the watcher or its machine was paused.
@@ -60,9 +65,13 @@ struct FileSystemState {
 /// See rule 4 in doc/internals/witness.md.
 struct WitnessFacts {
   bool is_used = false;
-  bool is_barred = false;  ///< the guard knows that the peer may have written alone
-  bool permits = false;    ///< the guard has just said yes to Decision::asks_guard
-  bool is_marked = false;  ///< the copy's mark is on the disk, or may still be
+  bool is_listed = true;  ///< as far as the guard knows
+  bool permits = false;   ///< the guard has just said yes to Decision::question
+};
+
+struct WriteCounts {
+  std::optional<WriteCount> own{};   ///< as it is on the disk
+  std::optional<WriteCount> peer{};  ///< only while its node is online; it may be seconds old
 };
 
 struct Observation {
@@ -75,7 +84,9 @@ struct Observation {
   DiskActivity activity{};
   std::optional<FileSystemState> file_system{};  ///< nothing unless it is mounted here
   bool is_job_running = false;
+  bool was_invalidated = false;  ///< Job::kInvalidate has succeeded since the last observation
   WitnessFacts witness{};
+  WriteCounts counts{};
 };
 
 /// For how long a condition has been true without a break. A pause of the watcher counts as one

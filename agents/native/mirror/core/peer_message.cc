@@ -20,6 +20,7 @@ constexpr auto kMessageFields = std::to_array<model::WordField<PeerMessage>>({
     {.name = "can-serve", .flag = &PeerMessage::can_serve},
     {.name = "ready", .flag = &PeerMessage::is_ready},
     {.name = "split-brain", .flag = &PeerMessage::has_split_brain},
+    {.name = "intact", .flag = &PeerMessage::is_intact},
     {.name = "stopped", .flag = &PeerMessage::has_stopped},
     {.name = "witness", .flag = &PeerMessage::uses_witness},
 });

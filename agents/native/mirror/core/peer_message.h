@@ -29,6 +29,7 @@ struct PeerMessage {
   bool can_serve = false;
   bool is_ready = false;  ///< it has a lease, and its disk has been working for a while
   bool has_split_brain = false;
+  bool is_intact = false;     ///< its disk could be the source of a resync
   bool has_stopped = false;   ///< DRBD is down there, and the watcher has ended
   bool uses_witness = false;  ///< neither a timer nor a fencing lets it write alone
 

@@ -38,6 +38,16 @@ Job Repairs::repair_disk(const Observation& seen) {
   return is_due ? Job::kAttach : Job::kNone;
 }
 
+/// This also runs in maintenance, because DRBD's own resync would mix the two versions.
+Job Repairs::repair_rollback(const Observation& seen, const Findings& findings) {
+  if (seen.drbd.link != Link::kStandAlone)
+    return disconnecting_.take_turn(seen.now) ? Job::kDisconnect : Job::kNone;
+  const bool has_source = seen.cluster.peer && seen.cluster.peer->is_intact;
+  const bool is_due = findings.needs_invalidation && has_source && !seen.drbd.is_primary &&
+                      invalidating_.take_turn(seen.now);
+  return is_due ? Job::kInvalidate : Job::kNone;
+}
+
 Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   const DrbdState& drbd = seen.drbd;
   const std::optional<PeerMessage>& peer = seen.cluster.peer;
@@ -46,6 +56,8 @@ Job Repairs::next_job(const Observation& seen, const Findings& findings) {
       drbd.is_suspended && findings.may_write_alone && !drbd.is_ahead() && !findings.is_stalled,
       seen.now);
   if (seen.is_job_running || findings.is_stalled || seen.now < held_until_) return Job::kNone;
+  if ((findings.has_gone_back || findings.needs_invalidation) && drbd.disk > DiskState::kDiskless)
+    return repair_rollback(seen, findings);
   if (findings.takes_over) {
     const bool is_in_the_way = drbd.is_linked() && drbd.is_peer_primary;
     return is_in_the_way && disconnecting_.take_turn(seen.now) ? Job::kDisconnect : Job::kNone;
@@ -58,8 +70,9 @@ Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   if (seen.cluster.is_in_maintenance) return Job::kNone;
   if (drbd.disk == DiskState::kDiskless) return repair_disk(seen);
   if (drbd.link == Link::kStandAlone) {
-    return !findings.has_split_brain && connecting_.take_turn(seen.now) ? Job::kConnect
-                                                                        : Job::kNone;
+    const bool is_due =
+        findings.may_connect && !findings.has_split_brain && connecting_.take_turn(seen.now);
+    return is_due ? Job::kConnect : Job::kNone;
   }
   if (needlessly_suspended_.elapsed() < kHandlerTime) return Job::kNone;
   // The handler has died, or could not start. DRBD calls it again at each disconnection.

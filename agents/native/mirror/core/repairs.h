@@ -8,7 +8,15 @@
 namespace systole::mirror {
 
 /// A run of drbdadm. The watcher runs one at a time, and judges it by DRBD's next state.
-enum class Job : std::uint8_t { kNone, kConnect, kDisconnect, kAttach, kOutdate, kVerify };
+enum class Job : std::uint8_t {
+  kNone,
+  kConnect,
+  kDisconnect,
+  kAttach,
+  kOutdate,
+  kInvalidate,
+  kVerify
+};
 
 /// Doubles the pause after each attempt. A fault that returns soon continues with the long pauses.
 class Backoff {
@@ -26,7 +34,8 @@ class Backoff {
   Milliseconds next_{};
 };
 
-/// Chooses the repairs that cannot lose a write. DRBD itself chooses the direction of a resync.
+/// Chooses the repairs that cannot lose a write. DRBD itself chooses the direction of a resync,
+/// except for a copy that has gone back in time.
 class Repairs {
  public:
   struct Findings {
@@ -34,6 +43,9 @@ class Repairs {
     bool has_split_brain = false;
     bool may_write_alone = false;
     bool takes_over = false;  ///< it is being promoted, and the fenced peer may still run
+    bool may_connect = true;
+    bool has_gone_back = false;
+    bool needs_invalidation = false;
   };
 
   Job next_job(const Observation& seen, const Findings& findings);
@@ -45,11 +57,13 @@ class Repairs {
 
  private:
   Job repair_disk(const Observation& seen);
+  Job repair_rollback(const Observation& seen, const Findings& findings);
 
   Backoff connecting_{Seconds(1), Seconds(20)};
   Backoff disconnecting_{Seconds(5), Seconds(20)};
   Backoff attaching_{Seconds(5), Seconds(300)};
   Backoff outdating_{Seconds(2), Seconds(60)};
+  Backoff invalidating_{Seconds(2), Seconds(60)};
   Stopwatch diskless_;
   Stopwatch needlessly_suspended_;
   Milliseconds held_until_{};

@@ -39,6 +39,10 @@ base::Error unknown_format(const std::string& path) {
 
 }  // namespace
 
+std::string count_path(const std::string& mirror) {
+  return disk_record_path(mirror) + "-count";
+}
+
 std::vector<std::string> list_resources() {
   std::vector<std::string> names;
   std::error_code ignored;

@@ -33,4 +33,7 @@ base::Result<void> note_run(const std::string& mirror);
 base::Result<void> store_finding(const std::string& mirror, const model::MirrorReport& finding);
 model::MirrorReport read_finding(const std::string& mirror);
 
+/// The file with the copy's WriteCount.
+std::string count_path(const std::string& mirror);
+
 }  // namespace systole::mirror

@@ -48,7 +48,7 @@ Driver read_driver() {
 base::Result<std::optional<DrbdState>> read_drbd(std::int64_t minor) {
   const auto text = process::read_file(kProcFile);
   if (!text && text.error().code != base::Errc::kNoSuchFile) return text.error();
-  return parse_proc_drbd(text.value_or(""), minor);
+  return model::parse_proc_drbd(text.value_or(""), minor);
 }
 
 }  // namespace systole::mirror

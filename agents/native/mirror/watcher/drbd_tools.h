@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "agents/native/mirror/core/drbd_state.h"
 #include "agents/native/mirror/core/driver.h"
+#include "agents/native/mirror/core/observation.h"
 #include "lib/base/result.h"
 #include "lib/process/command.h"
 

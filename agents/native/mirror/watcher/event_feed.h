@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "agents/native/mirror/core/drbd_state.h"
+#include "agents/native/mirror/core/observation.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/process/spawn.h"
 

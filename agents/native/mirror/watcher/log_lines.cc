@@ -15,8 +15,8 @@ std::string_view reason_of(Proof proof) {
       return "the other copy has given up its right to take over";
     case Proof::kLeaseExpired:
       return "the other copy's right to take over has expired";
-    case Proof::kSole:
-      return "the witness lets this node go on alone";
+    case Proof::kOnlyListed:
+      return "the witness lists no other current copy";
     case Proof::kConsent:
       return "an administrator has allowed it";
     case Proof::kNone:
@@ -40,6 +40,13 @@ void log_changes(std::string_view mirror, const Decision& before, const Decision
   }
   if (before.proof != after.proof && after.proof != Proof::kNone) {
     notice("the copy may write alone, because ", reason_of(after.proof));
+  }
+  if (before.rollback != after.rollback && after.rollback >= Rollback::kOwn) {
+    base::log(base::LogLevel::kWarning, mirror,
+              ": this copy has gone back in time, probably to a snapshot; ",
+              after.rollback == Rollback::kOwn
+                  ? "it will get all data from the other copy"
+                  : "each copy may have writes of its own, so neither is overwritten");
   }
   if (before.can_serve && !after.can_serve) notice("the copy can no longer be promoted");
   if (before.report.writes_wait != after.report.writes_wait) {

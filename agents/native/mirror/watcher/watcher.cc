@@ -12,19 +12,21 @@
 #include "agents/native/common/small_file.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/watcher/cluster_reader.h"
+#include "agents/native/mirror/watcher/count_exchange.h"
 #include "agents/native/mirror/watcher/disk_follower.h"
 #include "agents/native/mirror/watcher/drbd_tools.h"
 #include "agents/native/mirror/watcher/event_feed.h"
 #include "agents/native/mirror/watcher/log_lines.h"
 #include "agents/native/mirror/watcher/publisher.h"
 #include "agents/native/mirror/watcher/storage_probe.h"
-#include "agents/native/mirror/watcher/witness_access.h"
 #include "lib/base/log.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/daemon/process_setup.h"
 #include "lib/process/boot_clock.h"
 #include "lib/process/priority.h"
 #include "lib/process/runner.h"
+#include "lib/witness/board.h"
+#include "lib/witness/requests.h"
 
 namespace systole::mirror {
 namespace {
@@ -52,6 +54,8 @@ std::vector<std::string> command_for(Job job, const std::string& mirror) {
       return {std::string(kProgramPath), "disk", "attach", mirror};
     case Job::kOutdate:
       return {"drbdadm", "outdate", mirror};
+    case Job::kInvalidate:
+      return {"drbdadm", "invalidate", mirror};
     case Job::kVerify:
       return {"drbdadm", "--", "--start=0", "verify", mirror};
     case Job::kNone:
@@ -82,7 +86,7 @@ class Watcher {
         saved_(read_record(mirror_)),
         copy_(base::cat(std::random_device()()), saved_.value_or(VerifyRecord())),
         events_(loop, mirror_, [this] { step(); }),
-        witness_(mirror_),
+        counts_(mirror_, settings_.peer),
         probe_(settings_.minor.value_or(0)),
         disk_(loop, mirror_, settings_.peer),
         runner_(loop),
@@ -126,10 +130,25 @@ class Watcher {
     cluster_.is_in_maintenance = true;
   }
 
+  WitnessFacts ask_guard() {
+    const model::GuardRequest request = last_.question == GuardQuestion::kOverride
+                                            ? model::GuardRequest::kOverride
+                                            : model::GuardRequest::kWriteAlone;
+    const bool permits =
+        last_.question != GuardQuestion::kNone && witness::ask_guard(request, mirror_);
+    const std::optional<witness::Board> board = board_.read();
+    return {.is_used = board.has_value(),
+            .is_listed = !board || board->report.is_listed(mirror_),
+            .permits = permits};
+  }
+
   /// The order matters. An event must not be newer than the state, and the state not newer than the
   /// time: a pause in between would renew the lease from a link that has long been dead.
-  std::optional<Observation> observe() {
-    const WitnessFacts witness = witness_.observe(last_.asks_guard);
+  std::optional<Observation> observe(Request request) {
+    const WriteCounts counts =
+        counts_.observe(time_since_boot(), cluster_.peer_node == PeerNode::kOnline,
+                        request == Request::kConnect || request == Request::kPromote);
+    const WitnessFacts witness = ask_guard();
     const DrbdEvents events = events_.take();
     const auto drbd = read_drbd(settings_.minor.value_or(0));
     const std::optional<DrbdState> state = drbd.value_or(std::nullopt);
@@ -146,11 +165,13 @@ class Watcher {
                        .activity = probe_.activity(),
                        .file_system = probe_.file_system(),
                        .is_job_running = runner_.running() > 0,
-                       .witness = witness};
+                       .was_invalidated = std::exchange(was_invalidated_, false),
+                       .witness = witness,
+                       .counts = counts};
   }
 
   Answer step(Request request = Request::kNone) {
-    const std::optional<Observation> seen = observe();
+    const std::optional<Observation> seen = observe(request);
     if (!seen) {
       // The lease must not outlive the device. The agent's monitor starts a watcher when needed.
       publish({.state = "stopped"}, time_since_boot());
@@ -163,12 +184,10 @@ class Watcher {
     disk_.follow(*seen);
     disk_.complete(decision.report);
     log_changes(mirror_, last_, decision);
-    if (witness_.store_mark(decision.is_marked)) {
-      // The state and a yield depend on the stored mark.
+    publish(decision, seen->now);
+    counts_.store(decision.count);
+    if (decision.question != GuardQuestion::kNone && decision.question != last_.question)
       tick_ = loop_.call_after(Milliseconds(), [this] { tick(); });
-    } else {
-      publish(decision, seen->now);
-    }
     if (decision.job != Job::kNone) run(decision.job);
     save_record();
     last_ = std::move(decision);
@@ -193,8 +212,10 @@ class Watcher {
     const process::Command command = tool_command(command_for(job, mirror_));
     base::log(LogLevel::kNotice, mirror_, ": running ", base::join(command.argv, " "));
     warn_if_failed(runner_.start(command, {.timeout = kJobTimeout},
-                                 [this, command](const process::Outcome& outcome) {
-                                   warn_if_failed(output_of(command, outcome));
+                                 [this, command, job](const process::Outcome& outcome) {
+                                   const auto done = output_of(command, outcome);
+                                   warn_if_failed(done);
+                                   was_invalidated_ |= done && job == Job::kInvalidate;
                                  }));
   }
 
@@ -225,9 +246,11 @@ class Watcher {
   Publisher publisher_;
   bool is_published_ = false;
   bool owns_terminate_ = false;
+  bool was_invalidated_ = false;
 
   EventFeed events_;
-  WitnessAccess witness_;
+  witness::BoardReader board_;
+  CountExchange counts_;
   StorageProbe probe_;
   DiskFollower disk_;
   process::Runner runner_;

@@ -82,6 +82,15 @@ TEST(ResourceFile, KeepsTheNameOfARefusedDisk) {
   EXPECT_FALSE(mirror::is_disk_path("/dev/x\";}"));
 }
 
+TEST(LoneCopy, IsCompleteBesideAWitness_OnlyIfThatListsItNow) {
+  using enum LoneCopy::Data;
+  EXPECT_EQ(judge_with_witness(kWasStandby, "db", {.unlisted = "web"}), kComplete);
+  EXPECT_EQ(judge_with_witness(kWasStandby, "db", {.trouble = "silent"}), kWasStandby);
+  EXPECT_EQ(judge_with_witness(kComplete, "db", {.trouble = "silent"}), kWasPrimary);
+  EXPECT_EQ(judge_with_witness(kComplete, "db", {.unlisted = "web,db"}), kOutdated);
+  EXPECT_EQ(judge_with_witness(kHalfCopied, "db", {}), kHalfCopied);
+}
+
 TEST(LoneCopy, IsJudgedByDrbdsFlags) {
   using enum LoneCopy::Data;
   EXPECT_EQ(judge_metadata("A:B:C:D:1:1:1:0:0:1:0\n"), kComplete);

@@ -168,6 +168,12 @@ class Check(WithWitness):
         self.assertIn("fence add witness", self.findings(cib(WELL, f"{WELL} trouble=missing"))["fencing-broken"])
         self.assertIn("witness-node-count", self.findings(cib(WELL, WELL, None)))
 
+    def test_warns_of_one_switch_for_corosync_and_the_witness(self):
+        """what-if counts its failure as an outage."""
+        text = cib(f"{WELL} shared-link=eth1", WELL)
+        self.assertIn("eth1", self.findings(text)["witness-shares-switch"])
+        self.assertRegex(self.systole("what-if --failures partition", text), "switch behind eth1 has failed.* BLOCKED")
+
 
 class WhatIf(WithWitness):
     """systole what-if"""

@@ -1,6 +1,7 @@
 #include "tests/unit/crmd/machines/fake_witness.h"
 
 #include <gtest/gtest.h>
+#include <algorithm>
 #include "crmd/change/editing.h"
 #include "lib/base/strings.h"
 #include "lib/witness/settings.h"
@@ -36,10 +37,17 @@ machines::JobResult fake_install(const Process& process) {
   return printed();
 }
 
+machines::JobResult fake_route(const Process& process) {
+  const std::string& address = process.argv.back();
+  const bool is_own =
+      address.starts_with("127.") || std::ranges::count(process.host.addresses, address) > 0;
+  return printed(base::cat(is_own ? "local " : "", address));
+}
+
 }  // namespace
 
 Programs witness_programs() {
-  return {{"systole-guard", fake_guard}, {"install", fake_install}};
+  return {{"systole-guard", fake_guard}, {"install", fake_install}, {"ip", fake_route}};
 }
 
 model::WitnessReport guard_report(const World& world, const Host& host) {
@@ -60,10 +68,7 @@ model::WitnessReport guard_report(const World& world, const Host& host) {
 
 void follow_witness_settings(const World& world, Host& host) {
   const witness::Settings settings = witness_settings_in(host);
-  if (!settings.urls.empty() && host.runs("systole-guard") && !host.memory.contains("old watcher"))
-    host.put(witness::mark_path("web"), "");
   if (!settings.id.empty() || host.active.erase(std::string(witness::kGuardUnit)) == 0) return;
-  host.files.erase(witness::mark_path("web"));
   for (const auto& [name, other] : world.hosts) {
     EXPECT_TRUE(!host.runs("pacemaker") || witness_settings_in(other).urls.empty())
         << "a guard has ended while " << name << " is armed";

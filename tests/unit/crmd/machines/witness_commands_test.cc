@@ -104,13 +104,10 @@ TEST_F(WitnessCommands, ASoleNodeKeepsItsRecord) {
   EXPECT_TRUE(host("node1").runs("systole-guard") && host("node2").runs("systole-guard"));
 }
 
-TEST_F(WitnessCommands, ExistingServicesMustFollowTheWitness) {
+TEST_F(WitnessCommands, ExistingServicesGetTheConsent) {
   given(cat("fence add sbd /dev/shared", kConsent));
   given(cat("service add web --mirror /dev/sdb,/srv/data --unit nginx", kConsent));
   const std::string earlier = world().cib;
-  host("node2").memory["old watcher"] = "yes";
-  expect_no_effect(kAddWitness, "systole drain node2");
-  host("node2").memory.erase("old watcher");
   EXPECT_TRUE(given(kAddWitness).says("you confirm that web-nginx writes"));
   EXPECT_TRUE(is_all_covered());
   EXPECT_TRUE(given(cat("apply ", file_with(earlier), kConsent)).says("web-nginx is not covered"));
@@ -222,6 +219,8 @@ TEST_F(WitnessCommands, RefusesWhatCannotWork) {
   const Facts reasons = {
       {"", "name one third machine"},
       {"192.0.2.12", "is a node of this cluster"},
+      {"http://192.0.2.31:2379,http://203.0.113.12:2379", "is on the node node2"},
+      {"http://127.0.0.1:2379", "is on the node node1"},
       {"192.0.2.13 --fallback", "does not take"},
       {"ftp://192.0.2.31", "has the form"},
       {"https://ann:secret@192.0.2.31", "without a user"},

@@ -11,10 +11,27 @@ namespace {
 TEST(WitnessFormats, VersionOneOfThePromisesOpens) {
   const std::string text =
       "systole-guard-promises-1 waiver=7.1 deposed=8.2 overrides id=4f revision=12";
-  const Promises promises{"7.1", "8.2", true, "4f", 12};
+  const Promises promises{{{"all", "7.1"}}, "8.2", "4f", 12};
   EXPECT_EQ(parse_promises(text + "\n"), promises);
-  EXPECT_EQ(to_text(promises), text);
+  // An override no longer outlasts a boot.
+  EXPECT_EQ(to_text(promises), "systole-guard-promises-1 waiver=7.1 deposed=8.2 id=4f revision=12");
   EXPECT_FALSE(parse_promises(""));
+}
+
+TEST(WitnessFormats, VersionTwoOfThePromisesOpens) {
+  const std::string text = "systole-guard-promises-2 promised=current:db=7.1,holder=7.2 id=4f";
+  const Promises promises{.promised = {{"current:db", "7.1"}, {"holder", "7.2"}}, .id = "4f"};
+  EXPECT_EQ(parse_promises(text + "\r\n"), promises);
+  EXPECT_EQ(to_text(promises), text);
+  EXPECT_FALSE(parse_promises("systole-guard-promises-3"));
+}
+
+TEST(WitnessFormats, AnUpgradedGuardKeepsTheRightsOfTheOldOne) {
+  const auto tenures_of = [](const char* note) { return parse_boot_memory(note)->tenures; };
+  EXPECT_EQ(tenures_of("memory-1 holds owed=db"), (Tenures{{{"all", Tenure::kRecorded}}}));
+  EXPECT_EQ(tenures_of("memory-1 request=7.1 granted"),
+            (Tenures{{{"all", Tenure::kPromised}}, {{"all", "7.1"}}}));
+  EXPECT_EQ(tenures_of("memory-1 past-settled request=7.1"), Tenures());
 }
 
 TEST(WitnessFormats, SettingsOpenAsEditorsSaveThem) {
@@ -28,10 +45,14 @@ TEST(WitnessFormats, SettingsOpenAsEditorsSaveThem) {
 }
 
 TEST(WitnessFormats, ADamagedRecordDoesNotNameNobody) {
-  EXPECT_EQ(parse_record("systole-witness-1"), "");
-  EXPECT_EQ(parse_record("systole-witness-1 holder=node1"), "node1");
-  for (const char* text :
-       {"", "systole-witness-2", "systole-witness-1 hold", "systole-witness-1 holder="})
+  EXPECT_EQ(parse_record("systole-witness-1"), (Record{{}, true}));
+  EXPECT_EQ(parse_record("systole-witness-1 holder=node1"), (Record{{{"all", "node1"}}, true}));
+  EXPECT_EQ(parse_record("systole-witness-2"), Record());
+  EXPECT_EQ(parse_record("systole-witness-2 current:db=node1,holder=node2"),
+            (Record{{{"current:db", "node1"}, {"holder", "node2"}}}));
+  for (const char* text : {"", "systole-witness-3", "systole-witness-1 hold",
+                           "systole-witness-1 holder=", "systole-witness-1 all=node1",
+                           "systole-witness-2 current:db", "systole-witness-2 holder=a,"})
     EXPECT_FALSE(parse_record(text)) << text;
 }
 

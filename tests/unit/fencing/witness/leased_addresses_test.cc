@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "fencing/witness/leased_addresses.h"
+#include "fencing/witness/shared_link.h"
 #include "lib/netlink/links.h"
 #include "lib/process/boot_clock.h"
 
@@ -63,6 +64,39 @@ TEST_F(Leases, ExpireAndReturn_AndLeaveTheNodesRouteAlone) {
   next.follow({.is_armed = false});
   EXPECT_EQ(next.count(), 0U);
   EXPECT_TRUE(holds("ip addr | grep -q e0:web && ! ip addr | grep -q dynamic"));
+}
+
+/// IPsrcaddr makes such routes.
+TEST_F(Leases, KeepAndRestoreTheRoutes_ThatHaveThemAsTheirSource) {
+  ASSERT_TRUE(
+      holds("ip route replace 192.0.2.0/24 dev e0 proto kernel scope link src 192.0.2.9 && "
+            "ip route add default via 192.0.2.254 src 192.0.2.9 mtu 1400"));
+  LeasedAddresses first(*socket, folder, {});
+  first.follow(leased);
+  first.follow(leased);
+  std::vector<std::string> notes;
+  first.add_notes(notes);
+  ASSERT_TRUE(
+      holds("for i in $(seq 300); do ip route | grep -q . || exit 0; sleep 0.1; done; exit 1"));
+  LeasedAddresses next(*socket, folder, notes);
+  next.follow({});
+  EXPECT_TRUE(holds("ip route get 198.51.100.1 | grep -q 'via 192.0.2.254 dev e0 src 192.0.2.1 '"));
+  EXPECT_TRUE(next.follow(leased));
+  EXPECT_TRUE(
+      holds("[ $(ip route | grep -c 'src 192.0.2.9') = 2 ] && [ $(ip route | wc -l) = 2 ]"));
+  EXPECT_TRUE(holds("ip route show default | grep -q 'mtu 1400'"));
+}
+
+TEST_F(Leases, ShareALinkWithTheWitness_OnlyIfCorosyncHasNoOther) {
+  ASSERT_TRUE(
+      holds("ip link add b0 type veth peer name b1 && ip link set b0 up && ip link set b1 up && "
+            "ip addr add 203.0.113.1/24 dev b0"));
+  const int front = netlink::find_link(*socket, "e0")->index;
+  const int back = netlink::find_link(*socket, "b0")->index;
+  EXPECT_EQ(find_shared_link(*socket, back, {"203.0.113.2"}, {front}), "b0");
+  EXPECT_EQ(find_shared_link(*socket, front, {"203.0.113.2"}, {front}), "");
+  EXPECT_EQ(find_shared_link(*socket, back, {"203.0.113.2", "192.0.2.2"}, {front}), "");
+  EXPECT_EQ(find_shared_link(*socket, back, {"203.0.113.2"}, {back}), "");
 }
 
 TEST_F(Leases, DoNotReturn_DuringOrAfterAStop) {

@@ -1,11 +1,14 @@
-#include "agents/native/mirror/core/drbd_state.h"
+#include "lib/model/drbd_state.h"
 
 #include <gtest/gtest.h>
 
 #include "agents/native/mirror/core/driver.h"
+#include "agents/native/mirror/core/observation.h"
 
 namespace systole::mirror {
 namespace {
+
+using model::parse_proc_drbd;
 
 constexpr std::string_view kProc = R"(version: 8.4.11 (api:1/proto:86-101)
  0: cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s-----

@@ -14,9 +14,10 @@ struct Side {
   explicit Side(const std::string& run_id) : copy(run_id, {}) {}
 
   Answer step(Request request = Request::kNone) {
-    seen.witness.permits = is_sole && last.asks_guard;
+    seen.witness.permits = owns_right && last.question != GuardQuestion::kNone;
     last = copy.step(seen, limits, request);
-    if (can_store_mark) seen.witness.is_marked = last.is_marked;
+    if (can_store_count && last.count) seen.counts.own = last.count;
+    seen.was_invalidated = false;
     seen.events = {};
     if (last.job != Job::kNone) jobs.emplace_back(last.job, seen.now / Seconds(1));
     return last.answer;
@@ -46,8 +47,8 @@ struct Side {
   Limits limits{Seconds(40), 30};
   Decision last;
   bool is_paused = false;
-  bool is_sole = false;
-  bool can_store_mark = true;
+  bool owns_right = false;  ///< its guard does
+  bool can_store_count = true;
   std::vector<std::pair<Job, std::int64_t>> jobs;  ///< with their second
 };
 
@@ -79,6 +80,7 @@ struct Pair {
     for (Side* side : {&primary, &standby}) {
       side->seen.cluster.peer_node = PeerNode::kAbsent;
       side->seen.cluster.peer.reset();
+      side->seen.counts.peer.reset();
     }
   }
 
@@ -95,6 +97,7 @@ struct Pair {
       if (can_talk) {
         side.seen.cluster.peer_node = PeerNode::kOnline;
         side.seen.cluster.peer = parse_peer_message(to_text(other(side).last.message));
+        side.seen.counts.peer = other(side).seen.counts.own;
       }
       if (!side.is_paused) side.step();
     }

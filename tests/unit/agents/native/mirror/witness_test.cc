@@ -15,13 +15,6 @@ struct Witnessed : testing::Test, Pair {
     standby.step(Request::kPromote);
     return standby.step(Request::kPromote) == Answer::kYes;
   }
-
-  bool does_standby_serve_after_lone_boot() {
-    lose_contact();
-    standby.reboot(DiskState::kConsistent);
-    standby.seen.events.was_degraded = standby.is_sole = true;
-    return is_standby_promoted();
-  }
 };
 
 TEST_F(Witnessed, NeitherATimerNorAFencingReplacesTheRecord) {
@@ -30,78 +23,71 @@ TEST_F(Witnessed, NeitherATimerNorAFencingReplacesTheRecord) {
   EXPECT_FALSE(is_standby_promoted());
   pass(600);
   EXPECT_FALSE(primary.may_write_alone());
-  primary.is_sole = true;
+  primary.owns_right = true;
   EXPECT_TRUE(primary.may_write_alone());
 }
 
-TEST_F(Witnessed, TheMarkSurvivesAStopAndABoot) {
-  standby.step(Request::kHold);
-  standby.seen.drbd = {};
-  standby.step();
-  EXPECT_TRUE(does_standby_serve_after_lone_boot());
-}
-
-TEST_F(Witnessed, AFailedDiskEndsTheMark) {
-  standby.seen.drbd.disk = DiskState::kDiskless;
-  standby.step();
-  EXPECT_FALSE(does_standby_serve_after_lone_boot());
-}
-
-TEST_F(Witnessed, AResyncCountsOnlyWhenItsSourceHasConfirmedIt) {
-  standby.seen.drbd.disk = primary.seen.drbd.peer_disk = DiskState::kInconsistent;
-  pass(2);
-  standby.seen.drbd.disk = DiskState::kUpToDate;
-  pass(2);
-  EXPECT_FALSE(does_standby_serve_after_lone_boot());
-}
-
-TEST_F(Witnessed, APrimaryNeedsThatConfirmationToo) {
-  primary.seen.drbd.disk = standby.seen.drbd.peer_disk = DiskState::kInconsistent;
-  pass(2);
-  primary.seen.drbd.disk = DiskState::kUpToDate;
-  primary.is_sole = true;
-  split();
-  pass(5);
-  EXPECT_FALSE(primary.may_write_alone());
-}
-
-TEST_F(Witnessed, AYieldWaitsUntilTheMarkIsDeleted) {
-  standby.can_store_mark = false;
+TEST_F(Witnessed, TheWatchersDoNotYieldToEachOther) {
   lose_link();
-  pass(10);
+  pass(600);
+  EXPECT_EQ(standby.last.message.yields_to, "");
   EXPECT_FALSE(primary.may_write_alone());
-  standby.can_store_mark = true;
-  pass(3);
-  EXPECT_TRUE(primary.may_write_alone());
-  EXPECT_FALSE(does_standby_serve_after_lone_boot());
 }
 
-TEST_F(Witnessed, ACopyThatWasPermittedDoesNotYield) {
-  split();
-  standby.is_sole = true;
-  ASSERT_TRUE(is_standby_promoted());
-  standby.is_sole = false;
-  standby.step();
-  can_talk = true;
-  pass(5);
-  EXPECT_FALSE(primary.may_write_alone());
+TEST_F(Witnessed, AListedCopyServesAfterALoneBoot_UnlessItsDiskIsAnother) {
+  lose_contact();
+  standby.reboot(DiskState::kConsistent);
+  standby.owns_right = true;
+  Side with_other_disk = standby;
+  EXPECT_TRUE(is_standby_promoted());
+  standby = with_other_disk;
+  standby.seen.counts.own.reset();
+  EXPECT_FALSE(is_standby_promoted());
+}
+
+TEST_F(Witnessed, DrbdsOwnFlagDoesNotPromoteACopy) {
+  lose_contact();
+  standby.reboot(DiskState::kUpToDate, DiskState::kOutdated);
+  EXPECT_FALSE(is_standby_promoted());
+  standby.owns_right = true;
+  EXPECT_TRUE(is_standby_promoted());
+}
+
+TEST_F(Witnessed, TheHealthyCopyReportsAPeerWithoutADisk) {
+  primary.seen.drbd.disk = standby.seen.drbd.peer_disk = DiskState::kDiskless;
+  pass(1);
+  EXPECT_EQ(standby.last.question, GuardQuestion::kWriteAlone);
+  EXPECT_EQ(primary.last.question, GuardQuestion::kNone);
+  // DRBD would call this copy up to date even if it were stale.
+  primary.seen.drbd.is_primary = standby.seen.drbd.is_peer_primary = false;
+  EXPECT_FALSE(is_standby_promoted());
+  standby.owns_right = true;
+  EXPECT_TRUE(is_standby_promoted());
 }
 
 TEST_F(Witnessed, APermissionFromBeforeALinkDoesNotCount) {
   split();
   pass(2);
-  primary.is_sole = primary.seen.events.was_linked = true;
+  primary.owns_right = primary.seen.events.was_linked = true;
   EXPECT_FALSE(primary.may_write_alone());
 }
 
-TEST_F(Witnessed, ABarredCopyHasNoScore) {
-  split();
-  pass(600);
-  EXPECT_TRUE(standby.last.can_serve);
-  standby.seen.witness.is_barred = true;
+TEST_F(Witnessed, AnUnlistedCopyIsNotCurrent_AndNeedsAPerson) {
+  standby.seen.witness.is_listed = false;
   pass(1);
+  EXPECT_EQ(standby.last.state, "syncing 100");
+  split();
+  pass(20);
   EXPECT_FALSE(standby.last.can_serve);
-  EXPECT_EQ(standby.step(Request::kConsent), Answer::kNo);
+  EXPECT_TRUE(standby.last.report.needs_consent);
+  EXPECT_EQ(standby.step(Request::kConsent), Answer::kWait);
+  EXPECT_EQ(standby.last.question, GuardQuestion::kOverride);
+  standby.owns_right = standby.seen.witness.is_listed = true;
+  EXPECT_EQ(standby.step(Request::kConsent), Answer::kYes);
+  // A repeated override would beat a later record.
+  EXPECT_NE(standby.last.question, GuardQuestion::kOverride);
+  standby.owns_right = standby.seen.witness.is_listed = false;
+  EXPECT_FALSE(is_standby_promoted());
 }
 
 TEST_F(Witnessed, TheWinnerDisconnectsFromAFencedPrimary) {

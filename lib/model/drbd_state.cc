@@ -1,4 +1,4 @@
-#include "agents/native/mirror/core/drbd_state.h"
+#include "lib/model/drbd_state.h"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 
 #include "lib/base/strings.h"
 
-namespace systole::mirror {
+namespace systole::model {
 namespace {
 
 constexpr auto kLinkNames = std::to_array<std::pair<Link, std::string_view>>({
@@ -82,8 +82,7 @@ void read_event(std::string_view line, DrbdEvents& events) {
   if (!replication.empty() && replication != "Off") events.was_linked = true;
   if (link_named(replication) == Link::kVerifying) events.was_verifying = true;
   if (!disk.empty() && disk != "UpToDate") events.was_degraded = true;
-  if (!disk.empty() && disk_named(disk) < DiskState::kConsistent) events.was_behind = true;
   if (field_of(line, "helper:") == "split-brain") events.found_split_brain = true;
 }
 
-}  // namespace systole::mirror
+}  // namespace systole::model

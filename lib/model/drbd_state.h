@@ -5,7 +5,7 @@
 #include <string_view>
 
 /// What DRBD 8.4 says about one device.
-namespace systole::mirror {
+namespace systole::model {
 
 /// From the worst to the best.
 enum class DiskState : std::uint8_t {
@@ -45,6 +45,10 @@ struct DrbdState {
     return !is_linked() && is_up_to_date() &&
            (peer_disk == DiskState::kInconsistent || peer_disk == DiskState::kOutdated);
   }
+  /// Writes to this copy may not reach the peer's, whether or not they are connected.
+  bool is_peer_behind() const {
+    return is_ahead() || (is_linked() && is_up_to_date() && peer_disk != DiskState::kUpToDate);
+  }
 };
 
 /// Reads the text of /proc/drbd. Nothing if it has no such device.
@@ -54,7 +58,6 @@ std::optional<DrbdState> parse_proc_drbd(std::string_view text, std::int64_t min
 struct DrbdEvents {
   bool was_linked = false;    ///< a connection, a resync or a verify has begun or ended well
   bool was_degraded = false;  ///< this node's disk was less than up to date
-  bool was_behind = false;    ///< it was outdated or inconsistent, or had failed
   bool was_verifying = false;
   bool found_split_brain = false;
 };
@@ -65,4 +68,4 @@ void read_event(std::string_view line, DrbdEvents& events);
 /// The rest of the first word that begins with `key`, such as "minor:". Empty if there is none.
 std::string_view field_of(std::string_view text, std::string_view key);
 
-}  // namespace systole::mirror
+}  // namespace systole::model

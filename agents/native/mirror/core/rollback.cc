@@ -1,0 +1,55 @@
+#include "agents/native/mirror/core/rollback.h"
+
+#include <algorithm>
+
+namespace systole::mirror {
+namespace {
+
+/// A snapshot is noticed if the machine has run for about this long after the next write.
+constexpr Seconds kCountInterval{10};
+
+}  // namespace
+
+void RollbackDetector::observe(const Observation& seen, bool has_consent) {
+  // A finding must not end because the peer's node leaves.
+  if (seen.counts.peer) peer_ = seen.counts.peer;
+  wanted_ = seen.counts.own;
+  is_invalidated_ = is_invalidated_ || seen.was_invalidated;
+  finding_ = compare(seen, has_consent);
+  if (finding_ == Rollback::kNone) {
+    is_discarded_ = is_invalidated_ = false;
+    count(seen);
+  } else if (is_invalidated_ && wanted_ && peer_) {
+    // DRBD has stored that it must copy everything, so the difference can be forgotten.
+    if (wanted_->id == peer_->peer_id) wanted_->count = std::max(wanted_->count, peer_->peer_count);
+    wanted_->peer_id = peer_->id;
+    wanted_->peer_count = peer_->count;
+  }
+}
+
+Rollback RollbackDetector::compare(const Observation& seen, bool has_consent) const {
+  const std::optional<WriteCount>& own = seen.counts.own;
+  if (!own || !peer_) return Rollback::kNone;
+  const bool has_peer_gone_back = peer_->is_behind_memory_of(*own);
+  if (!own->is_behind_memory_of(*peer_))
+    return has_peer_gone_back ? Rollback::kPeer : Rollback::kNone;
+  // A copy that was used alone may have been used since its return to the snapshot.
+  const bool was_used = seen.drbd.is_primary || seen.drbd.is_ahead() || has_consent;
+  const bool is_unclear = has_peer_gone_back || was_used || finding_ == Rollback::kUnclear;
+  return is_unclear ? Rollback::kUnclear : Rollback::kOwn;
+}
+
+void RollbackDetector::count(const Observation& seen) {
+  if (!seen.drbd.is_linked() || !seen.drbd.is_in_sync()) return;
+  if (!wanted_) wanted_ = WriteCount{.id = run_id_, .count = 0};
+  if (!seen.counts.peer) return;
+  wanted_->peer_id = seen.counts.peer->id;
+  wanted_->peer_count = seen.counts.peer->count;
+  // An idle mirror must not cause writes to the system disk.
+  if (seen.now < next_count_ || seen.activity.writes == counted_writes_) return;
+  counted_writes_ = seen.activity.writes;
+  next_count_ = seen.now + kCountInterval;
+  wanted_->count = wanted_->count.value_or(0) + 1;
+}
+
+}  // namespace systole::mirror

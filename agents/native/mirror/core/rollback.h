@@ -1,0 +1,54 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "agents/native/mirror/core/observation.h"
+
+namespace systole::mirror {
+
+enum class Rollback : std::uint8_t {
+  kNone,
+  kPeer,     ///< the peer's copy has gone back in time; its watcher deals with that
+  kOwn,      ///< this copy has, and must get all data from the peer
+  kUnclear,  ///< this copy has, but may have the only version of some writes; a person decides
+};
+
+/// Notices a copy that has been returned to a snapshot. DRBD cannot, because it keeps one
+/// generation while the copies are connected, and then resyncs only what its bitmap names.
+class RollbackDetector {
+ public:
+  /// `run_id` becomes the id of a new count.
+  explicit RollbackDetector(std::string run_id) : run_id_(std::move(run_id)) {}
+
+  /// `has_consent`: a person has chosen this copy, so it must not be overwritten.
+  void observe(const Observation& seen, bool has_consent);
+  /// A person gives this copy up. That has an effect only while there is a finding.
+  void discard() { is_discarded_ = finding_ != Rollback::kNone; }
+
+  Rollback finding() const { return finding_; }
+  /// The copy must not be promoted.
+  bool has_gone_back() const { return finding_ >= Rollback::kOwn; }
+  /// DRBD must be told to copy everything from the peer.
+  bool needs_invalidation() const {
+    return !is_invalidated_ && (finding_ == Rollback::kOwn || is_discarded_);
+  }
+  /// What should be on the disk; nothing until the copies have been in sync.
+  const std::optional<WriteCount>& wanted_count() const { return wanted_; }
+
+ private:
+  Rollback compare(const Observation& seen, bool has_consent) const;
+  void count(const Observation& seen);
+
+  std::string run_id_;
+  Rollback finding_ = Rollback::kNone;
+  bool is_discarded_ = false;
+  bool is_invalidated_ = false;  ///< and the counts on the disk do not say so yet
+  std::optional<WriteCount> wanted_;
+  std::optional<WriteCount> peer_;  ///< the last that the peer has published
+  std::uint64_t counted_writes_ = 0;
+  Milliseconds next_count_{};
+};
+
+}  // namespace systole::mirror
