@@ -6,7 +6,7 @@ import shutil
 import unittest
 
 from tests.harness import lab as labs
-from tests.lab import image
+from tests.lab import image, witness
 from tests.lab.mirror_clients import Clients
 from tests.lab.mirror_site import DB, KIND, SECOND, SECONDS, YES, Site
 from tests.lab.mirror_test_case import MirrorTest
@@ -18,6 +18,7 @@ class UpgradeTest(MirrorTest):
     """The client commits throughout."""
 
     release: int
+    has_witness = False
 
     @classmethod
     def setUpClass(cls):
@@ -29,6 +30,8 @@ class UpgradeTest(MirrorTest):
         cls.site = cls.enterClassContext(Site.create(os.environ["LAB_NAME"], made))
         for node in cls.site.nodes:
             node.use_plain_disks()
+        if cls.has_witness:
+            cls.site.add_witness()
         cls.site.set_up("--tolerate 6s")
 
     def install(self, node):
@@ -89,6 +92,32 @@ class UpgradeFrom5(UpgradeTest):
                 self.site.place(node, mirror)
                 clients.wait_for_commits()
                 self.assertEqual(clients.lost(), set())
+
+
+class UpgradeFrom5WithWitness(UpgradeTest):
+    """The witness is the only fencing."""
+
+    release = 5
+    has_witness = True
+
+    def test_every_row_survives_a_pulled_plug_halfway(self):
+        """Each node dies once while it serves, before the second one is upgraded."""
+        self.upgrade(self.standby)
+        for node in (self.primary, self.standby):
+            self.site.place(node)
+            node.kill()
+            labs.wait_until(lambda: not self.clients.is_served(), SECONDS, "the service is down", 1)
+            self.clients.wait_for_commits()
+            node.start()
+            self.assert_whole()
+        self.upgrade(self.primary)
+        victim = self.site.roles()[0]
+        victim.kill()
+        labs.wait_until(lambda: not self.clients.is_served(), SECONDS, "the service is down", 1)
+        self.clients.wait_for_commits()
+        self.assertIn("holder=", victim.peer.ask(witness.REPORT))
+        victim.start()
+        self.assert_whole()
 
 
 class UpgradeFrom4(UpgradeTest):

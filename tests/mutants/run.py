@@ -3,7 +3,7 @@
 usage: python3 -m tests.mutants.run [--earlier-fixes] [--work DIR | --built DIR] [--seeds N] [--jobs N]
                                     [-D VARIABLE=VALUE]... [NAME...]
 
-NAME picks the mutants whose names contain it. "rule-" picks those of the interlock's rules.
+NAME picks the mutants whose names contain it. "rule-" picks those of the interlock's rules, and "witness-" those of the witness.
 
 The copy is built once, and an environment variable turns on one bug at a time. The simulator has to find it, unless the mutant
 names a unit test. The same seeds and tests are then run without it, and must pass. The exit status is 1 if a mutant survives,
@@ -26,9 +26,10 @@ from tests.mutants import plant, unit_tests
 from tests.mutants.catalog import MUTANTS, Mutant
 from tests.mutants.earlier_fixes import FIXES, PROGRAM
 from tests.mutants.interlock_rules import RULE_MUTANTS
+from tests.mutants.witness_rules import WITNESS_MUTANTS
 
 ROOT = Path(__file__).resolve().parents[2]
-ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *(fix.mutant for fix in FIXES)]
+ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *WITNESS_MUTANTS, *(fix.mutant for fix in FIXES)]
 
 
 @dataclass(frozen=True)
@@ -125,7 +126,7 @@ def main() -> int:
     work = arguments.work.resolve()
     if ROOT.is_relative_to(work) or (work.is_relative_to(ROOT) and not work.is_relative_to(ROOT / "build")):
         parser.error("--work must be below build/ or outside the sources")
-    known = [fix.mutant for fix in FIXES] if arguments.earlier_fixes else MUTANTS + RULE_MUTANTS
+    known = [fix.mutant for fix in FIXES] if arguments.earlier_fixes else MUTANTS + RULE_MUTANTS + WITNESS_MUTANTS
     chosen = [mutant for mutant in known if not arguments.names or any(name in mutant.name for name in arguments.names)]
     if not chosen:
         parser.error("no mutant has such a name")

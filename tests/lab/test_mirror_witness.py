@@ -1,0 +1,76 @@
+"""A mirror whose only fencing is a witness keeps every commit through snapshots and failed storage."""
+
+import os
+import time
+
+from tests.harness import lab as labs
+from tests.lab import mirror_disks, witness
+from tests.lab.mirror_site import SECONDS, Site, copy_disks
+from tests.lab.mirror_test_case import MirrorTest
+
+
+class WithWitness(MirrorTest):
+    """The client commits throughout."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.site = cls.enterClassContext(Site.of_this_run())
+        cls.site.add_witness()
+        cls.site.set_up("--tolerate 10s")
+
+    @staticmethod
+    def count_of(node):
+        """The line that the node has stored about the age of the copies."""
+        return node.ask("cat /var/lib/systole/mirror-disks/db.disk-count")
+
+    def return_to_snapshot(self, node):
+        """The snapshot is of the running machine. It is off afterwards."""
+        folder = self.site.lab.directory / "snapshot"
+        node.run("sync")
+        with node.paused():
+            copy_disks(node.directory, folder)
+        for _ in range(4):
+            before = self.count_of(node.peer)
+            labs.wait_until(lambda old=before: self.count_of(node.peer) != old, SECONDS, "the counts grow", 2)
+        node.kill()
+        copy_disks(folder, node.directory)
+
+    def test_a_standby_from_a_snapshot_gets_all_data(self):
+        """A crash alone causes no full resync."""
+        self.standby.kill()
+        self.standby.start()
+        self.assert_whole()
+        self.assertNotIn("gone back in time", self.standby.journal())
+        self.return_to_snapshot(self.standby)
+        self.standby.start()
+        self.assert_whole()
+        self.assertIn("gone back in time", self.standby.journal())
+        self.site.place(self.standby)
+        self.assert_whole()
+
+    def test_a_primary_from_a_snapshot_overwrites_nothing(self):
+        """Both nodes boot together, so DRBD would copy from the one that was primary."""
+        self.return_to_snapshot(self.primary)
+        self.standby.kill()
+        for node in self.site.nodes:
+            node.start()
+        self.assert_whole()
+        self.site.place(self.primary)
+        self.assert_whole()
+
+    def test_a_node_whose_storage_has_failed_does_not_serve_alone(self):
+        """It could not record that itself."""
+        self.primary.run("sync; mount -o remount,abort /", check=False)
+        self.primary.run(mirror_disks.load_command(self.primary, "error"))
+        labs.wait_until(lambda: "unlisted=db" in self.primary.ask(witness.REPORT), SECONDS, "the copy is off the list", 1)
+        self.clients.wait_for_commits()
+        for node in self.site.nodes:
+            node.kill()
+        self.primary.start()
+        labs.wait_until(self.primary.has_started_cluster, SECONDS, "the node has booted", 2)
+        # Only the packages start a node alone, which they try after 60 s.
+        time.sleep(0 if os.environ["LAB_STAGE"] else 80)
+        self.assertFalse(self.clients.is_served())
+        self.assertIn("unlisted=db", self.primary.ask(witness.REPORT))
+        self.standby.start()
+        self.assert_whole()
