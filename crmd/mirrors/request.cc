@@ -6,6 +6,7 @@
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/machines/files.h"
 #include "crmd/mirrors/resource_file.h"
+#include "lib/base/md5.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirrors {
@@ -57,10 +58,19 @@ std::string disks_in(std::string_view text, const std::vector<std::string>& node
   return first == second ? first : cat(nodes[0], "=", first, ",", nodes[1], "=", second);
 }
 
-std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid) {
+std::string volume_name_for(const std::string& mirror) {
+  // A label of xfs has at most 12 bytes.
+  if (mirror.size() <= 8) return cat(kVolumeNamePrefix, mirror);
+  return cat(kVolumeNamePrefix, mirror.substr(0, 3), "~", base::md5_hex(mirror).substr(0, 4));
+}
+
+std::vector<std::string> mkfs_command(const MirrorRequest& request, const std::string& uuid) {
+  const std::string label = volume_name_for(request.name);
   // The other disk, or a later one, may have sectors of 4 KiB.
-  if (type == "ext4") return {"mkfs.ext4", "-q", "-F", "-b", "4096", "-E", "nodiscard", "-U", uuid};
-  if (type == "xfs") return {"mkfs.xfs", "-q", "-f", "-K", "-s", "size=4096", "-m", "uuid=" + uuid};
+  if (request.type == "ext4")
+    return {"mkfs.ext4", "-q", "-F", "-b", "4096", "-E", "nodiscard", "-U", uuid, "-L", label};
+  if (request.type == "xfs")
+    return {"mkfs.xfs", "-q", "-f", "-K", "-s", "size=4096", "-m", "uuid=" + uuid, "-L", label};
   return {};
 }
 
@@ -86,7 +96,7 @@ Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& t
   request.directory = std::move(directory);
   if (parts.size() == 1) return request;
   request.type = parts[1];
-  if (!mkfs_command(request.type, "").empty()) return request;
+  if (!mkfs_command(request, "").empty()) return request;
   return {Errc::kUsage, cat("the type of a mirror is ext4 or xfs, not '", request.type, "'")};
 }
 

@@ -30,7 +30,12 @@ base::Result<MirrorRequest> parse_mirror(const std::string& name, const std::str
 /// MirrorRequest::disks for the text of a resource file; empty unless it has both nodes.
 std::string disks_in(std::string_view text, const std::vector<std::string>& nodes);
 
-/// The command that makes this file system; empty for an unknown type.
-std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid);
+/// The label of a mirror's file system begins with this. Releases 0.4 and 0.5 set none.
+inline constexpr std::string_view kVolumeNamePrefix = "sy1:";
+/// The whole label. It is stored on the disks, so it must never change for a given name.
+std::string volume_name_for(const std::string& mirror);
+
+/// The command that makes the mirror's file system; empty for an unknown type.
+std::vector<std::string> mkfs_command(const MirrorRequest& request, const std::string& uuid);
 
 }  // namespace systole::crmd::mirrors

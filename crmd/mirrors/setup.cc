@@ -151,6 +151,23 @@ Result<void> require_available(const MirrorSetup& setup, const MirrorSide& side)
   return {};
 }
 
+/// Whether the node or the copy itself shows that it belongs to the requested service. A rebuilt
+/// node knows no UUID, and its disks may have changed places.
+bool is_recognized(const Disk& copy, const MirrorRequest& request) {
+  return copy.facts.owner == request.name ||
+         copy.facts.volume_name == volume_name_for(request.name) ||
+         copy.facts.last_directory == request.directory;
+}
+
+Result<void> require_own_label(const Disk& copy, const MirrorRequest& request) {
+  const std::string& label = copy.facts.volume_name;
+  if (is_recognized(copy, request) || !label.starts_with(kVolumeNamePrefix)) return {};
+  return {
+      Errc::kUnsafe,
+      cat(copy.title, " has the label ", label, ", so it is a copy of another mirror than ",
+          request.name, "; check the names of the disks, or give the service its earlier name")};
+}
+
 /// The disks must be two copies of this mirror, or one copy and a blank disk.
 Result<void> check_filled(MirrorSetup& setup) {
   const std::string& name = setup.request.name;
@@ -163,6 +180,7 @@ Result<void> check_filled(MirrorSetup& setup) {
   };
   for (const MirrorSide& side : setup.sides) {
     auto fits = require_available(setup, side);
+    if (fits) fits = require_own_label(side.disk, setup.request);
     if (fits) fits = require_sectors(side.disk, source);
     if (!fits) return fits;
   }
@@ -302,6 +320,11 @@ std::vector<std::string> announce_mirror(const MirrorSetup& setup) {
   const std::string disks = cat(source.disk.title, " and ", setup.sides[1].disk.title);
   if (setup.stage == Stage::kFilled) {
     sentences.push_back(cat("The mirror on ", disks, " exists, and keeps its data."));
+    const std::string& last = source.disk.facts.last_directory;
+    if (!last.empty() && !is_recognized(source.disk, setup.request)) {
+      sentences.push_back(cat("It was last mounted on ", last, ", and not on ", directory,
+                              ". Check that these are not the disks of another service."));
+    }
   } else {
     sentences.push_back(cat(disks, " become a mirror with a new ", setup.request.type,
                             " file system, as ", resource_path(setup.request.name), " says."));

@@ -268,7 +268,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   base::Result<void> make_file_system() {
-    machines::Job mkfs{mkfs_command(setup_.request.type, setup_.uuid), "", std::chrono::hours(1)};
+    machines::Job mkfs{mkfs_command(setup_.request, setup_.uuid), "", std::chrono::hours(1)};
     mkfs.argv.push_back(device_in(setup_.text));
     base::Result<void> done = drbdadm(source_, name_, {"primary"});
     if (done) done = source_.execute(mkfs);

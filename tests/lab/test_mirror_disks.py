@@ -132,7 +132,7 @@ class OwnDisks(unittest.TestCase):
         self.assert_standby_has("first")
 
     def test_a_rebuilt_cluster_takes_its_copies_back(self):
-        """First it has both, and then only one."""
+        """First it has both, and then only one. Another service never gets them."""
         self.add_mirror(4096, ",xfs")
         plug(self.second, 2, "blank")
         for disk in ("loop1,/srv/files", "loop2,/srv/files --force"):
@@ -140,6 +140,7 @@ class OwnDisks(unittest.TestCase):
             self.systole(f"service add other {YES} --mirror node1=/dev/loop0,node2=/dev/{disk}", "a copy of the mirror files", 1)
             for node in self.nodes:
                 node.ask(FORGET)
+            self.systole(f"service add other {YES} --mirror node1=/dev/loop0,node2=/dev/{disk}", "has the label sy1:files", 1)
             self.systole(f"{ADD} node1=/dev/loop0,node2=/dev/{disk}", "keeps its data")
             self.assert_standby_has("first")
 

@@ -16,6 +16,8 @@ constexpr auto kFactsFields = std::to_array<model::WordField<DiskFacts>>({
     {.name = "first-name", .text = &DiskFacts::first_name},
     {.name = "proven", .flag = &DiskFacts::is_proven},
     {.name = "file-system", .text = &DiskFacts::file_system},
+    {.name = "volume-name", .text = &DiskFacts::volume_name},
+    {.name = "last-directory", .text = &DiskFacts::last_directory},
     {.name = "largest-sector", .number = &DiskFacts::largest_sector},
     {.name = "metadata", .flag = &DiskFacts::has_metadata},
     {.name = "unused", .flag = &DiskFacts::is_unused},

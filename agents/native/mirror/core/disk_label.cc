@@ -1,5 +1,8 @@
 #include "agents/native/mirror/core/disk_label.h"
 
+#include <algorithm>
+#include <cctype>
+
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 
@@ -28,15 +31,25 @@ std::string uuid_text(std::string_view bytes) {
   return text;
 }
 
+std::string printable_word(std::string_view field) {
+  std::string word(field.substr(0, field.find('\0')));
+  std::ranges::replace_if(
+      word, [](unsigned char c) { return std::isgraph(c) == 0; }, '?');
+  return word;
+}
+
 /// The offsets are those of the kernel's struct xfs_dsb and struct ext4_super_block.
 void read_file_system(std::string_view head, DiskLabel& label) {
   const std::string_view ext4 = head.substr(1024);
   const std::uint64_t block_shift = big_endian(ext4.substr(24, 1));
   if (head.starts_with("XFSB")) {
     label.file_system = uuid_text(head.substr(32, 16));
+    label.volume_name = printable_word(head.substr(108, 12));
     label.largest_sector = static_cast<std::int64_t>(big_endian(head.substr(102, 2)));
   } else if (ext4.substr(56, 2) == "\x53\xef" && block_shift <= 6) {
     label.file_system = uuid_text(ext4.substr(104, 16));
+    label.volume_name = printable_word(ext4.substr(120, 16));
+    label.last_directory = printable_word(ext4.substr(136, 64));
     label.largest_sector = std::int64_t{1024} << block_shift;
   }
 }

@@ -16,6 +16,10 @@ inline constexpr std::size_t kLabelTailBytes = 9 * kLabelBlockBytes;
 /// What the contents of a disk say about it. A snapshot has the same ids as its origin.
 struct DiskLabel {
   std::string file_system{};  ///< its UUID, which both copies share; empty if there is none
+  /// The file system's own label. In this and the next field, "?" stands for white space.
+  std::string volume_name{};
+  /// Where ext4 was last mounted. It can be a path in a container.
+  std::string last_directory{};
   /// The largest sectors on which that file system works, in bytes.
   std::optional<std::int64_t> largest_sector{};
 

@@ -72,6 +72,12 @@ TEST(MirrorRequest, HasOneDisk_OrOneForEachNode) {
     EXPECT_FALSE(parse_mirror("db", text)) << text;
 }
 
+TEST(MirrorRequest, TheVolumeNameFitsXfs_AndTellsLongNamesApart) {
+  EXPECT_EQ(volume_name_for("postgres"), "sy1:postgres");
+  EXPECT_EQ(volume_name_for("database-one").size(), 12U);
+  EXPECT_NE(volume_name_for("database-one"), volume_name_for("database-two"));
+}
+
 TEST(ResourceFile, KeepsTheNameOfARefusedDisk) {
   const std::string text = "on a { disk /dev/x; }\r\non b {\n# disk /dev/z;\n\tdisk \"/dev/y\"; }";
   const std::string refused = with_disk(text, "b", base::cat("/dev/y", mirror::kRefusedSuffix));

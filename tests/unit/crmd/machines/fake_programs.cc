@@ -174,8 +174,8 @@ Programs all_programs() {
     return printed(process.host.memory.contains("one processor") ? "1" : "2");
   };
   all["stat"] = [](const Process&) { return printed("@2"); };
-  for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
-                           "mirror", "dpkg-query"}) {
+  for (const char* name :
+       {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp", "dpkg-query"}) {
     all[name] = [](const Process&) { return printed(); };
   }
   for (const char* name : {"systemd-detect-virt", "blkid"})

@@ -80,6 +80,11 @@ JobResult fake_wipefs(const Process& process) {
                      process.host.recall("file system")));
 }
 
+/// Unless a test sets the facts, the command reads the signatures, as on a node of release 0.5.
+JobResult fake_mirror_agent(const Process& process) {
+  return printed(process.has("show") ? process.host.recall("disk facts") : "");
+}
+
 JobResult fake_resize2fs(const Process& process) {
   replicate(process, "file system size", process.host.recall("mirror size"));
   return printed();
@@ -133,7 +138,8 @@ Programs storage_programs() {
       {"drbdadm", fake_drbdadm},         {"drbdsetup", fake_drbdsetup}, {"lsblk", fake_lsblk},
       {"wipefs", fake_wipefs},           {"resize2fs", fake_resize2fs}, {"mkfs.ext4", fake_mkfs},
       {"dumpe2fs", fake_dumpe2fs},       {"mount", fake_mount},         {"umount", fake_mount},
-      {"systemd-run", fake_systemd_run}, {"findmnt", fake_findmnt},     {"sbd", fake_sbd}};
+      {"systemd-run", fake_systemd_run}, {"findmnt", fake_findmnt},     {"sbd", fake_sbd},
+      {"mirror", fake_mirror_agent}};
 }
 
 }  // namespace systole::crmd::fake

@@ -114,6 +114,12 @@ class RebuiltMirrorCommands : public ServiceCommands {
     host(node).memory.insert(
         {{"mirror size", "1023"}, {"file system", "ext4 " + uuid}, {"data", "old rows"}});
   }
+  void give_copies_with(const std::string& facts) {
+    for (const char* node : {"node1", "node2"}) {
+      give_copy(node, "a");
+      host(node).memory["disk facts"] = "systole-disk-facts-1 file-system=a metadata " + facts;
+    }
+  }
 };
 
 TEST_F(RebuiltMirrorCommands, AddTakesBothCopiesBack) {
@@ -136,6 +142,25 @@ TEST_F(RebuiltMirrorCommands, AddRefusesCopiesOfDifferentMirrors) {
   const Outcome refused = run(cat(kAddMirror, kConsent, " --force"));
   EXPECT_TRUE(refused.says("different mirrors")) << refused.err;
   EXPECT_EQ(refused.changes, Words());
+}
+
+TEST_F(RebuiltMirrorCommands, AddRefusesTheCopiesOfAnotherService) {
+  give_copies_with("volume-name=sy1:mail");
+  const Outcome refused = run(cat(kAddMirror, kConsent, " --force"));
+  EXPECT_TRUE(refused.says("has the label sy1:mail")) << refused.err;
+  EXPECT_EQ(refused.changes, Words());
+  give_copies_with("volume-name=sy1:web last-directory=/in/a/container");
+  EXPECT_FALSE(given(cat(kAddMirror, kConsent)).says("last mounted"));
+}
+
+TEST_F(RebuiltMirrorCommands, AddAcceptsAnotherNameForTheSameDirectory) {
+  give_copies_with("volume-name=sy1:site last-directory=/srv/data");
+  given(cat(kAddMirror, kConsent));
+}
+
+TEST_F(RebuiltMirrorCommands, AddWarnsIfAnUnlabelledCopyWasMountedElsewhere) {
+  give_copies_with("last-directory=/srv/mail");
+  EXPECT_TRUE(given(cat(kAddMirror, kConsent)).says("was last mounted on /srv/mail"));
 }
 
 TEST_F(ServiceCommands, MirrorReplaceRefusesAForeignCopy_AndLargerSectors) {

@@ -139,5 +139,16 @@ TEST(DiskLabel, HasNoIds_ForABlankOrShortDisk) {
   EXPECT_EQ(parse_label("XFSB", "").digest, "");
 }
 
+TEST(DiskLabel, HasTheNamesInTheSuperblock_AsSingleWords) {
+  const std::string tail(kLabelTailBytes, '\0');
+  std::string ext4(kLabelBlockBytes, '\0');
+  ext4.replace(1024 + 56, 2, "\x53\xef").replace(1024 + 120, 24, "sixteen-letters./srv/a b");
+  EXPECT_EQ(parse_label(ext4, tail).volume_name, "sixteen-letters.");
+  EXPECT_EQ(parse_label(ext4, tail).last_directory, "/srv/a?b");
+  std::string xfs(kLabelBlockBytes, '\0');
+  xfs.replace(0, 4, "XFSB").replace(108, 6, "sy1:db");
+  EXPECT_EQ(parse_label(xfs, tail).volume_name, "sy1:db");
+}
+
 }  // namespace
 }  // namespace systole::mirror
