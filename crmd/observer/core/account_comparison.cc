@@ -11,6 +11,10 @@ namespace {
 using base::cat;
 using base::shell_quote;
 
+std::string add_group_command(const std::string& group) {
+  return "groupadd --force --system " + shell_quote(group);
+}
+
 /// All differences of the user and the group with one name, which make one finding.
 class AccountComparison {
  public:
@@ -48,16 +52,17 @@ class AccountComparison {
     const auto found = pair_.standby.groups.find(group);
     if (needed == needs_.groups.end()) return;
     if (found == pair_.standby.groups.end()) {
-      note("is missing in /etc/group", set_id("group", group, needed->second));
-    } else if (found->second != needed->second) {
+      note("is missing in /etc/group", needed->second.empty()
+                                           ? add_group_command(group)
+                                           : set_id("group", group, needed->second));
+    } else if (!needed->second.empty() && found->second != needed->second) {
       note(cat("has the group id ", found->second, " instead of ", needed->second),
            set_id("group", group, needed->second));
     }
   }
 
   void require_group(const std::string& group) {
-    if (!pair_.standby.groups.contains(group))
-      commands_.push_back("groupadd --force --system " + shell_quote(group));
+    if (!pair_.standby.groups.contains(group)) commands_.push_back(add_group_command(group));
   }
 
   /// Returns the account as useradd makes it.
@@ -91,8 +96,9 @@ class AccountComparison {
     const std::vector<std::string_view> others = base::split(other.groups, " ");
     std::vector<std::string> groups;
     for (const std::string_view group : base::split(user.groups, " ")) {
-      if (std::ranges::count(others, group) == 0 &&
-          (!user.is_person || needs_.groups.contains(std::string(group))))
+      const auto needed = needs_.groups.find(std::string(group));
+      const bool is_for_people = needed != needs_.groups.end() && !needed->second.empty();
+      if (std::ranges::count(others, group) == 0 && (!user.is_person || is_for_people))
         groups.emplace_back(group);
     }
     return groups;
@@ -154,6 +160,30 @@ model::ReadinessFindings compare_accounts(const NodePair& pair) {
   model::ReadinessFindings findings;
   for (const std::string& name : names) AccountComparison(pair, name).run(findings);
   return findings;
+}
+
+std::optional<model::ReadinessFinding> find_missing_owner(const NodePair& pair,
+                                                          const std::string& path,
+                                                          const std::string& owner) {
+  const auto is_missing = [](const std::string& name, const auto& accounts) {
+    return !name.empty() && name != "root" && !base::parse_integer<std::uint32_t>(name) &&
+           !accounts.contains(name);
+  };
+  const std::string user = owner.substr(0, owner.find(':'));
+  const std::string group = owner.substr(std::min(user.size() + 1, owner.size()));
+  const bool lacks_user = is_missing(user, pair.standby.users);
+  std::vector<std::string> commands;
+  if (is_missing(group, pair.standby.groups)) commands.push_back(add_group_command(group));
+  if (lacks_user) {
+    commands.push_back(cat("useradd --system -M -g ", shell_quote(group), " -s /usr/sbin/nologin ",
+                           shell_quote(user)));
+  }
+  if (commands.empty()) return std::nullopt;
+  const std::string& name = lacks_user ? user : group;
+  return model::ReadinessFinding{
+      std::string(model::readiness_rule::kAccountDiffers), name,
+      cat("The account ", name, ", which owns ", path, ", is missing on ", pair.standby_name),
+      base::join(commands, " && "), pair.standby_name};
 }
 
 }  // namespace systole::observer

@@ -106,8 +106,12 @@ void keep_needed_accounts(const AccountUse& use, Inventory& inventory) {
   const auto needs_id = [&](const std::string& id, const std::set<std::uint32_t>& owners) {
     return has_id(owners, id) || (inventory.has_people && is_personal_id(id));
   };
-  std::erase_if(inventory.groups,
-                [&](const auto& each) { return !needs_id(each.second, use.owning_groups); });
+  std::erase_if(inventory.groups, [&](const auto& each) {
+    return !needs_id(each.second, use.owning_groups) && !has_id(use.process_groups, each.second);
+  });
+  for (auto& each : inventory.groups) {
+    if (!needs_id(each.second, use.owning_groups)) each.second.clear();
+  }
   std::erase_if(inventory.users, [&](const auto& each) {
     return !needs_id(each.second.id, use.owning_users) &&
            !has_id(use.process_users, each.second.id);

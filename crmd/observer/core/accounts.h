@@ -19,6 +19,7 @@ using Digester = std::function<std::string(std::string_view)>;
 /// How a service uses the accounts of its node.
 struct AccountUse {
   std::set<std::uint32_t> process_users{};
+  std::set<std::uint32_t> process_groups{};
   std::set<std::uint32_t> owning_users{};  ///< of its mirrored files
   std::set<std::uint32_t> owning_groups{};
   bool reads_passwords = false;

@@ -34,6 +34,7 @@ std::string difference_of(const File& needed, const File& found) {
     return cat("the owner (", found.owner, " instead of ", needed.owner, ")");
   if (!needed.mode.empty() && needed.mode != found.mode)
     return cat("the mode (", found.mode, " instead of ", needed.mode, ")");
+  if (!needed.mode.empty() && needed.capabilities != found.capabilities) return "the capabilities";
   return "";
 }
 
@@ -62,6 +63,7 @@ class Comparison {
     compare_networks();
     compare_guests();
     std::ranges::copy(compare_accounts(pair_), std::back_inserter(findings_));
+    for (const model::ReadinessFinding& each : files) require_owner(each.subject);
     compare_hosts();
     std::ranges::copy(files, std::back_inserter(findings_));
     return findings_;
@@ -151,6 +153,13 @@ class Comparison {
       if (!needs_.files.contains(each.first)) compare_file(each.first, files);
     }
     return files;
+  }
+
+  /// `systole sync` cannot copy a file whose owner is missing.
+  void require_owner(const std::string& path) {
+    if (model::is_accepted(accepted_, rule::kFileDiffers, path)) return;
+    if (const auto found = find_missing_owner(pair_, path, entry_of(needs_.files, path).owner))
+      add(found->rule, found->subject, found->text, found->repair, found->repair_node);
   }
 
   void compare_packages(UnixTime now, std::map<std::string, UnixTime>& differing_since) {

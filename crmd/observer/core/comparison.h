@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,11 @@ model::ReadinessFindings compare(const NodePair& pair, std::string_view accepted
 
 /// The part of compare() that concerns users and groups.
 model::ReadinessFindings compare_accounts(const NodePair& pair);
+
+/// A finding if the standby lacks the user or the group in `owner`, which is a File::owner.
+std::optional<model::ReadinessFinding> find_missing_owner(const NodePair& pair,
+                                                          const std::string& path,
+                                                          const std::string& owner);
 
 /// Data that a service keeps on its node.
 struct LocalData {

@@ -47,6 +47,12 @@ constexpr std::string_view kDataParents =
 constexpr std::string_view kSystemFolders =
     "/ /etc /opt /root /srv /usr /usr/local /var /var/lib /var/spool";
 
+constexpr std::string_view kApplicationParents = "/opt /srv /var/www";
+/// These have the files of many programs.
+constexpr std::string_view kSharedFolders =
+    "/home /usr/local /usr/local/bin /usr/local/etc /usr/local/lib /usr/local/libexec "
+    "/usr/local/sbin /usr/local/share";
+
 /// Does not allocate, because it runs for each file that a service opens.
 template <typename Test>
 bool any_part(std::string_view list, char separator, const Test& test) {
@@ -182,6 +188,17 @@ std::string data_directory_of(std::string_view file, const std::vector<std::stri
       return std::string(folder);
   }
   return std::string(file);
+}
+
+std::string application_of(std::string_view file, const std::set<std::string>& named) {
+  for (auto end = file.find('/', 1); end != std::string_view::npos; end = file.find('/', end + 1)) {
+    std::string folder(file.substr(0, end));
+    if (is_listed(folder_of(folder), kApplicationParents)) return folder;
+    const bool is_shared = is_listed(folder, kSharedFolders) || folder_of(folder) == "/home";
+    if (lies_in_any(folder, "/home /usr/local") && !is_shared && named.contains(folder))
+      return folder;
+  }
+  return "";
 }
 
 std::vector<std::string> mentioned_paths(std::string_view text) {

@@ -49,6 +49,10 @@ bool is_certificate(std::string_view path);
 /// system or contains one of `mounts`.
 std::string data_directory_of(std::string_view file, const std::vector<std::string>& mounts);
 
+/// The folder of the application or web site to which a file belongs; empty if there is none. Where
+/// no convention decides, it is the outermost of the `named` folders that can be an application's.
+std::string application_of(std::string_view file, const std::set<std::string>& named);
+
 /// The words of a settings file that are absolute paths or the paths of logs, without comments.
 std::vector<std::string> mentioned_paths(std::string_view text);
 

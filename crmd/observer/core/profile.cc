@@ -31,7 +31,8 @@ void read_profile_row(const model::Row& row, Profile& profile) {
                          row[6],
                          row[7],
                          row[8],
-                         !row[9].empty()};
+                         !row[9].empty(),
+                         base::parse_integer<std::uint64_t>(row[10]).value_or(0)};
   } else if (kind == "program") {
     needs.programs[name] = {row[2], row[3], row[4]};
   } else if (kind == "package") {
@@ -74,7 +75,8 @@ std::string to_text(const Profile& profile) {
   for (const auto& [path, each] : needs.files) {
     append_row(
         {"file", path, base::cat(static_cast<char>(each.type)), each.owner, each.mode, each.digest,
-         each.neutral_digest, each.package, each.reader, flag_text(each.is_listed)},
+         each.neutral_digest, each.package, each.reader, flag_text(each.is_listed),
+         each.capabilities == 0 ? "" : base::cat(each.capabilities)},
         text);
   }
   for (const auto& [name, each] : needs.packages) {

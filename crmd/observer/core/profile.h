@@ -27,13 +27,14 @@ struct File {
   };
 
   Type type = Type::kAbsent;
-  std::string owner{};           ///< "root:adm"
-  std::string mode{};            ///< in octal
-  std::string digest{};          ///< of the content, or of a link's target
-  std::string neutral_digest{};  ///< without the node's host name, if the content has it
-  std::string package{};         ///< the package that has installed it, unless it was edited
-  std::string reader{};          ///< the member that was seen to read it
-  bool is_listed = false;        ///< a folder in which the standby must have no further entries
+  std::string owner{};             ///< "root:adm"
+  std::string mode{};              ///< in octal
+  std::string digest{};            ///< of the content, or of a link's target
+  std::string neutral_digest{};    ///< without the node's host name, if the content has it
+  std::string package{};           ///< the package that has installed it, unless it was edited
+  std::string reader{};            ///< the member that was seen to read it
+  bool is_listed = false;          ///< a folder in which the standby must have no further entries
+  std::uint64_t capabilities = 0;  ///< the permitted ones of a program; compared with the mode
 
   bool operator==(const File&) const = default;
 };
@@ -115,7 +116,7 @@ struct Inventory {
   std::map<std::string, File> files{};        ///< by a path without links among its folders
   std::map<std::string, Package> packages{};
   std::map<std::string, User> users{};
-  std::map<std::string, std::string> groups{};  ///< the ids
+  std::map<std::string, std::string> groups{};  ///< the ids; empty if any will do
   std::map<std::string, std::string> hosts{};   ///< a digest of the addresses of each name
   std::vector<Listener> listeners{};
   /// For each address that only the serving node has: the file that makes the service listen there.

@@ -1,6 +1,7 @@
 #include "crmd/observer/node/file_collector.h"
 
 #include <algorithm>
+#include <deque>
 
 #include "crmd/observer/core/paths.h"
 #include "lib/base/strings.h"
@@ -80,6 +81,7 @@ void FileCollector::add_named(const std::string& path) {
   const std::string real = follow(path);
   const bool is_new = !inventory_.files.contains(real);
   File* file = add_entry(real);
+  if (file != nullptr && file->type == File::Type::kFolder) named_folders_.insert(real);
   if (file == nullptr || !is_new) return;
   if (file->type == File::Type::kFolder) file->owner = file->mode = "";
   add_mentions(real, true);
@@ -103,19 +105,38 @@ void FileCollector::add_folder(const std::string& path) {
 
 void FileCollector::add_applications() {
   std::set<std::string> roots;
+  std::set<std::string> in_use;
   for (const auto& [path, file] : inventory_.files) {
-    constexpr std::string_view kOpt = "/opt/";
-    if (path.starts_with(kOpt) && !file.reader.empty())
-      roots.insert(path.substr(0, path.find('/', kOpt.size())));
+    const std::string root = file.reader.empty() ? "" : application_of(path, named_folders_);
+    if (root.empty()) continue;
+    roots.insert(root);
+    in_use.emplace(folder_of(path));
   }
   // The limit may cut these off, because everything that was used has its place already.
   const bool was_complete = inventory_.is_complete;
-  for (const std::string& root : roots) add_tree(root, Tree::kApplication);
+  add_application_folders(in_use);
+  add_application_folders(roots);
   inventory_.is_complete = was_complete;
 }
 
+void FileCollector::add_application_folders(const std::set<std::string>& folders) {
+  std::deque<std::string> waiting(folders.begin(), folders.end());
+  for (; !waiting.empty() && inventory_.files.size() < kMostFiles; waiting.pop_front()) {
+    if (!walked_.insert(waiting.front()).second) continue;
+    for (std::string& entry : list_folder(waiting.front(), kMostFiles)) {
+      const auto status = survey_.disk().status_of(entry);
+      if (!status || !S_ISDIR(status->st_mode)) {
+        add_tree(entry, Tree::kApplication);
+      } else if (is_compared_entry(entry, File::Type::kFolder) &&
+                 walked_.size() + waiting.size() < 2 * kMostFiles) {
+        // The folder itself is not compared, because an application may make its own.
+        waiting.push_back(std::move(entry));
+      }
+    }
+  }
+}
+
 void FileCollector::add_tree(const std::string& path, Tree tree) {
-  const bool was_known = inventory_.files.contains(path);
   File* file = add_entry(path, tree == Tree::kDemanded);
   if (file == nullptr || !walked_.insert(path).second) return;
   if (file->type == File::Type::kFile && tree == Tree::kSettings) add_mentions(path, false);
@@ -128,13 +149,10 @@ void FileCollector::add_tree(const std::string& path, Tree tree) {
   if (file->type != File::Type::kFolder) return;
   const std::vector<std::string> entries = list_folder(path, kMostFiles);
   for (const std::string& entry : entries) add_tree(entry, tree);
-  file->is_listed = tree != Tree::kApplication && inventory_.files.size() < kMostFiles &&
-                    entries.size() < kMostFiles &&
+  file->is_listed = inventory_.files.size() < kMostFiles && entries.size() < kMostFiles &&
                     std::ranges::none_of(entries, [&](const std::string& each) {
                       return usage_.written.contains(each);
                     });
-  // An application may make its own folders.
-  if (tree == Tree::kApplication && !was_known) inventory_.files.erase(path);
 }
 
 void FileCollector::add_mentions(const std::string& path, bool only_certificates) {
@@ -146,6 +164,7 @@ void FileCollector::add_mentions(const std::string& path, bool only_certificates
         is_certificate(each) ||
         (!only_certificates && lies_in_any(each, "/etc /home /mnt /opt /srv /usr/local /var/www"));
     if (is_needed) add_named(each);
+    if (each.starts_with("/var/cache/")) named_caches_.insert(normal_path(each));
     if (each.find("log") != std::string::npos) mentions_.insert(each);
   }
 }

@@ -31,12 +31,14 @@ class FileCollector {
   void add_medium(const std::string& path);
   /// A folder into which the service writes.
   void add_folder(const std::string& path);
-  /// The other files of each application in /opt that has been used. Without them, `systole sync`
-  /// would copy only a part of a new version.
+  /// The other files of each application or web site that has been used. Without them,
+  /// `systole sync` would copy only a part of a new version.
   void add_applications();
 
   /// Whether the settings name a path with a folder of this name.
   bool names_folder(std::string_view name) const;
+  /// The paths below /var/cache that the settings name.
+  const std::set<std::string>& named_caches() const { return named_caches_; }
 
  private:
   enum class Tree : std::uint8_t { kSettings, kApplication, kDemanded };
@@ -46,6 +48,8 @@ class FileCollector {
   /// Null if it is left out.
   File* add_entry(const std::string& path, bool is_demanded = false);
   void add_tree(const std::string& path, Tree tree);
+  /// Breadth first, so that the limit cuts off the deepest files.
+  void add_application_folders(const std::set<std::string>& folders);
   void add_mentions(const std::string& path, bool only_certificates);
 
   Survey& survey_;
@@ -54,6 +58,8 @@ class FileCollector {
   std::vector<std::string> data_directories_;  ///< in /var; their files are state, not settings
   std::set<std::string> walked_;
   std::set<std::string> mentions_;
+  std::set<std::string> named_folders_;  ///< without links
+  std::set<std::string> named_caches_;
 };
 
 }  // namespace systole::observer

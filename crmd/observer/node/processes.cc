@@ -34,12 +34,18 @@ std::vector<pid_t> all_pids() {
   return pids;
 }
 
-/// The first number of a line in /proc/PID/status.
-std::optional<std::uint32_t> status_number(const std::string& status, std::string_view name) {
+/// The words of a line in /proc/PID/status.
+std::vector<std::string_view> status_words(const std::string& status, std::string_view name) {
   const std::size_t at = status.find(base::cat("\n", name, ":\t"));
-  if (at == std::string::npos) return std::nullopt;
+  if (at == std::string::npos) return {};
   const std::string_view rest = std::string_view(status).substr(at + name.size() + 3);
-  return base::parse_integer<std::uint32_t>(rest.substr(0, rest.find_first_of("\t\n")));
+  return base::split(rest.substr(0, rest.find('\n')), " \t");
+}
+
+/// The first number of such a line.
+std::optional<std::uint32_t> status_number(const std::string& status, std::string_view name) {
+  const std::vector<std::string_view> words = status_words(status, name);
+  return words.empty() ? std::nullopt : base::parse_integer<std::uint32_t>(words.front());
 }
 
 /// Servers overwrite the environment of their workers with a title, so the parent is asked too.
@@ -144,6 +150,9 @@ void sample_processes(const std::vector<pid_t>& pids, const std::string& member,
   for (const pid_t pid : pids) {
     const std::string status = read_text(proc_path(pid, "status"));
     if (const auto user = status_number(status, "Uid")) sample.users.insert(*user);
+    if (const auto group = status_number(status, "Gid")) sample.groups.insert(*group);
+    for (const std::string_view group : status_words(status, "Groups"))
+      sample.groups.insert(base::parse_integer<std::uint32_t>(group).value_or(0));
     const std::string kind =
         base::cat(status_number(status, "PPid").value_or(0), read_link(proc_path(pid, "exe")));
     const int number = ++workers[kind];

@@ -25,6 +25,7 @@ ProcessTable list_processes();
 struct ProcessSample {
   Usage usage{};
   std::set<std::uint32_t> users{};
+  std::set<std::uint32_t> groups{};
   std::set<ino_t> sockets{};
 };
 /// Of many workers with one program, it looks at only a few.

@@ -144,6 +144,7 @@ class Profiler {
       if (folder_of(each.first) == "/var/log" || files_.names_folder(name_of(each.first)))
         require_folder(each.first);
     }
+    for (const std::string& path : files_.named_caches()) require_cache_folder(path);
     for (const auto& each : usage.written) describe_written(each.first);
     profile_.needs.has_hosts = usage.read.contains(kHostsFile);
     if (profile_.needs.has_hosts) profile_.needs.hosts = survey_.hosts();
@@ -151,6 +152,13 @@ class Profiler {
 
   void require_folder(const std::string& path) {
     if (path != "/var/log" && !lies_in_any(path, made_by_systemd_)) files_.add_folder(path);
+  }
+
+  /// A program makes its cache, but not the folder above it. Only root can write to /var/cache.
+  void require_cache_folder(const std::string& path) {
+    const std::size_t end = path.find('/', std::string_view("/var/cache/").size());
+    const bool is_unprivileged = !sample_.users.empty() && !sample_.users.contains(0);
+    if (end != std::string::npos || is_unprivileged) require_folder(path.substr(0, end));
   }
 
   void describe_written(const std::string& path) {
@@ -172,6 +180,7 @@ class Profiler {
   void describe_accounts() {
     if (service_.is_cloned) return;
     AccountUse use{.process_users = sample_.users,
+                   .process_groups = sample_.groups,
                    .reads_passwords = memory_.usage.read.contains(kShadowFile)};
     // The ids in a container's files are the container's, and libvirt changes the owners itself.
     if (has_watched_members(service_) ||

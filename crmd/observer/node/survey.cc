@@ -1,6 +1,9 @@
 #include "crmd/observer/node/survey.h"
 
+#include <endian.h>
+#include <linux/capability.h>
 #include <sys/utsname.h>
+#include <sys/xattr.h>
 
 #include "crmd/observer/core/paths.h"
 #include "lib/base/strings.h"
@@ -20,6 +23,13 @@ std::string short_host_name() {
   uname(&names);
   const std::string name = names.nodename;
   return name.substr(0, name.find('.'));
+}
+
+/// The bits of the capabilities that the program gets when it is executed.
+std::uint64_t capabilities_of(const std::string& path) {
+  vfs_ns_cap_data value{};
+  if (lgetxattr(path.c_str(), "security.capability", &value, sizeof value) <= 0) return 0;
+  return std::uint64_t{le32toh(value.data[1].permitted)} << 32U | le32toh(value.data[0].permitted);
 }
 
 /// The job of a timer or a socket, and the units that start and stop with `unit`.
@@ -156,6 +166,7 @@ File Survey::describe_file(const std::string& path, bool with_content) {
             accounts_.owner_text(status->st_uid, status->st_gid),
             base::cat(mode >> 9U & 7U, mode >> 6U & 7U, mode >> 3U & 7U, mode & 7U)};
   if (!with_content || file.type != Type::kFile) return file;
+  if ((mode & S_IXUSR) != 0) file.capabilities = capabilities_of(path);
   // A table such as aliases.db has random bytes, so the text from which it was made stands for it.
   const bool is_table = path.ends_with(".db") || path.ends_with(".lmdb");
   const Contents::Summary* source =

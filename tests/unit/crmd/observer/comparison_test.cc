@@ -131,6 +131,26 @@ TEST_F(StandbyComparison, ComparesTheIdsOfPeopleAndOwners_AndNoOthers) {
               ElementsAre("account-differs:sales b /usr/share/systole/set-id user sales 1000"));
 }
 
+TEST_F(StandbyComparison, RequiresTheGroupsOfTheProcesses_WithAnyIdAndAnyPeople) {
+  set_accounts({"u:x:1000:0\n", "keys:x:110:u\nvault:x:111:\nother:x:112:\n", ""},
+               {"u:x:1000:0\n", "keys:x:120:\n", ""},
+               {.process_users = {0}, .process_groups = {110, 111}});
+  EXPECT_THAT(findings(), ElementsAre("account-differs:vault b groupadd --force --system vault"));
+}
+
+TEST_F(StandbyComparison, NamesTheMissingOwnersOfTheFilesToCopy) {
+  set_accounts({}, {"root:x:0:0\n", "root:x:0:\n", ""}, {});
+  needs.files = {{"/etc/a", {File::Type::kFile, "root:keys"}},
+                 {"/etc/b", {File::Type::kFile, "app:app"}},
+                 {"/etc/c", {File::Type::kFile, "70000:70000"}}};
+  EXPECT_THAT(
+      findings(),
+      ElementsAre("account-differs:keys b groupadd --force --system keys",
+                  "account-differs:app b groupadd --force --system app && useradd --system -M -g "
+                  "app -s /usr/sbin/nologin app",
+                  HasSubstr("/etc/a"), HasSubstr("/etc/b"), HasSubstr("/etc/c")));
+}
+
 TEST_F(StandbyComparison, FindsRightsThatOnlyTheStandbyGives) {
   set_accounts(
       {"u:x:1000:0\n", "team:x:1005:\ncdrom:x:24:\n", "u:!h:1\n"},

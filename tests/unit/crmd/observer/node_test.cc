@@ -3,7 +3,9 @@
 #include <gmock/gmock.h>
 #include <sched.h>
 #include <sys/mount.h>
+#include <sys/xattr.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 
@@ -11,6 +13,7 @@
 #include "crmd/observer/node/inspection.h"
 #include "crmd/observer/node/open_events.h"
 #include "lib/base/md5.h"
+#include "lib/base/strings.h"
 
 namespace systole::observer {
 namespace {
@@ -85,6 +88,71 @@ TEST_F(ObservedNode, ComparesAWholeApplication_WithoutItsLogsAndData) {
   EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/app/unused.py"));
 }
 
+TEST_F(ObservedNode, ComparesAWholeSite_ButNotItsNeighbours) {
+  for (const char* path : {"/etc", "/home", "/srv", "/usr/local", "/var"})
+    ASSERT_EQ(mount_memory(path), 0);
+  const std::vector<std::string> sites = {"/home/ann/blog", "/srv/shop", "/usr/local/wiki",
+                                          "/var/www/news"};
+  const std::vector<std::string> others = {"/home/ann", "/srv", "/usr/local/bin", "/var/www"};
+  std::string settings;
+  std::vector<std::string> unused;
+  for (const auto* folders : {&sites, &others}) {
+    for (const std::string& folder : *folders) {
+      settings += "root " + folder + ";\n";
+      write(folder + "/index", "");
+      memory.usage.note(folder + "/index", Access::kRead, "m");
+      write(unused.emplace_back(folder + "/pages/about"), "");
+    }
+  }
+  write("/etc/web.conf", settings);
+  services[0].members = {{"m", Member::Kind::kAgent, "/bin/true", {"/etc/web.conf"}}};
+  const Profile profile = describe();
+  for (const std::string& path : unused) fs::remove(path);
+  unused.resize(sites.size());
+  EXPECT_EQ(differences(profile), unused);
+}
+
+TEST_F(ObservedNode, PrefersTheFilesNearThoseInUse_IfAnApplicationHasTooMany) {
+  for (std::size_t i = 0; i < kMostFiles; ++i) {
+    write(base::cat("/opt/app/1/", i), "");
+    write(base::cat("/opt/app/2/modules/", i / 100, "/", i), "");
+  }
+  write("/opt/app/2/main.js", "");
+  write("/opt/app/2/views/invoice", "1");
+  memory.usage.note("/opt/app/2/main.js", Access::kRead, "m");
+  const Profile profile = describe();
+  write("/opt/app/2/views/invoice", "2");
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/app/2/views/invoice"));
+}
+
+TEST_F(ObservedNode, RequiresTheFolderAboveANamedCache_ButNotTheCache) {
+  for (const char* path : {"/usr/local", "/var"}) ASSERT_EQ(mount_memory(path), 0);
+  write("/usr/local/etc/web.conf", "cache /var/cache/web/pages;\ncache /var/cache/own;\n");
+  write("/var/cache/web/pages/1", "");
+  write("/var/cache/own/1", "");
+  memory.usage.note("/usr/local/etc/web.conf", Access::kRead, "m");
+  const Profile profile = describe();
+  fs::remove_all("/var/cache/own");
+  fs::remove_all("/var/cache/web/pages");
+  EXPECT_THAT(differences(profile), testing::IsEmpty());
+  fs::remove("/var/cache/web");
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/var/cache/web"));
+}
+
+TEST_F(ObservedNode, ComparesTheCapabilitiesOfAProgram) {
+  write("/opt/server", "");
+  fs::permissions("/opt/server", fs::perms::owner_all);
+  // Revision 2, with cap_net_bind_service=ep.
+  const std::array<std::uint8_t, 20> value = {1, 0, 0, 2, 0, 4};
+  if (setxattr("/opt/server", "security.capability", value.data(), value.size(), 0) != 0)
+    GTEST_SKIP() << "it needs file capabilities";
+  memory.usage.note("/opt/server", Access::kRead, "m");
+  const Profile profile = describe();
+  EXPECT_THAT(differences(*parse_profile(to_text(profile))), testing::IsEmpty());
+  ASSERT_EQ(removexattr("/opt/server", "security.capability"), 0);
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/server"));
+}
+
 TEST_F(ObservedNode, FindsExtraSettings_ButNotTheOwnHostName) {
   ASSERT_EQ(unshare(CLONE_NEWUTS), 0);
   ASSERT_EQ(sethostname("left", 4), 0);
@@ -148,6 +216,7 @@ TEST_F(ObservedNode, SeesTheFilesThatAProcessHasOpenAlready) {
   sample_processes({getpid()}, "m", sample);
   EXPECT_TRUE(sample.usage.read.contains("/opt/site/in"));
   EXPECT_TRUE(sample.usage.log_folders.contains("/opt/site"));
+  EXPECT_TRUE(sample.groups.contains(getgid()));
 }
 
 TEST_F(ObservedNode, ReportsAReadOnlySystemDisk) {
