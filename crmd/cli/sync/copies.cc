@@ -62,6 +62,21 @@ bool is_newer(Machine& node, Machine& source, const std::string& path) {
   return own && theirs > own;
 }
 
+/// In the form that setcap takes. A node without getcap is taken to have set none.
+std::string capabilities_on(Machine& node, const FileInfo& file) {
+  if (file.kind != Kind::kFile || (file.mode & S_IXUSR) == 0) return "";
+  const std::string line = node.run({{"getcap", file.path}}).value_or("");
+  if (!line.starts_with(file.path)) return "";
+  return std::string(base::trim(std::string_view(line).substr(file.path.size())));
+}
+
+/// The new file has no capabilities, even if the replaced one had the same.
+machines::Steps capability_steps(Machine& source, Machine& node, const FileInfo& file) {
+  const std::string capabilities = capabilities_on(source, file);
+  if (capabilities.empty()) return {};
+  return {machines::job_step("", node, {{"setcap", capabilities, file.path}})};
+}
+
 }  // namespace
 
 Result<void> check_no_accounts(const std::string& path) {
@@ -151,9 +166,14 @@ void Copies::add_copy(Machine& node, const FileInfo& file, const FileInfo* other
   const std::string subject =
       cat(node.name(), ": ", file.path, size > 0 ? cat(" (", size >> 20U, " MiB)") : "");
   if (other == nullptr) return runner_.say(subject + " is missing.");
-  // The list of a large file has only its size.
-  const std::string difference = machines::difference_of(file, *other);
-  runner_.say(cat(subject, " differs in ", difference.empty() ? "the content" : difference, "."));
+  // The list has only the size of a large file, and no capabilities.
+  std::string difference = machines::difference_of(file, *other);
+  if (difference.empty()) {
+    difference = capabilities_on(source_, file) == capabilities_on(node, *other)
+                     ? "the content"
+                     : "the capabilities";
+  }
+  runner_.say(cat(subject, " differs in ", difference, "."));
   if (!replaces_file || (file.digest == other->digest && !is_large)) return;
   if (is_newer(node, source_, file.path))
     runner_.say(cat("  The file on ", node.name(), " is newer than that on ", source_.name(),
@@ -277,8 +297,10 @@ machines::Steps Copies::steps() {
     all.push_back({.description = cat("Removing ", each.file.path, " on ", each.node->name(), "."),
                    .run = [&each] { return each.node->move_aside(each.file.path); }});
   }
-  for (const Copy& each : copies_)
+  for (const Copy& each : copies_) {
     all.push_back({.plan = [this, &each] { return plan_copy(each); }});
+    machines::append(all, capability_steps(source_, *each.node, each.file));
+  }
   for (Machine* node : reloading) {
     all.push_back(
         machines::job_step(cat("Reloading the units on ", node->name(), "."), *node, reload));

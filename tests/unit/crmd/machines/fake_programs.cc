@@ -170,6 +170,15 @@ Programs all_programs() {
                   {"sh", fake_sh}};
   all["getent"] = [](const Process& process) { return printed(process.host.recall("passwd")); };
   all["systole-observer"] = fake_observer;
+  all["getcap"] = [](const Process& process) {
+    const std::string& path = process.argv.back();
+    const std::string value = process.host.recall("capabilities of " + path);
+    return printed(value.empty() ? "" : base::cat(path, " ", value, "\n"));
+  };
+  all["setcap"] = [](const Process& process) {
+    process.host.memory["capabilities of " + process.argv[2]] = process.argv[1];
+    return printed();
+  };
   all["nproc"] = [](const Process& process) {
     return printed(process.host.memory.contains("one processor") ? "1" : "2");
   };

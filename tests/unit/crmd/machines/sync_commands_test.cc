@@ -116,6 +116,13 @@ TEST_F(SyncCommands, Path_ReloadsChangedUnits) {
   EXPECT_FALSE(given("sync --yes /etc/nginx/nginx.conf").says("Reloading"));
 }
 
+TEST_F(SyncCommands, Program_KeepsItsCapabilities) {
+  host("node1").put({{"/opt/my server", machines::FileInfo::Kind::kFile, 0755}, "new"});
+  host("node1").memory["capabilities of /opt/my server"] = "cap_net_bind_service=ep";
+  given("sync --yes /opt");
+  EXPECT_EQ(host("node2").recall("capabilities of /opt/my server"), "cap_net_bind_service=ep");
+}
+
 TEST_F(SyncCommands, AccountDatabases_NeedForce) {
   for (const std::string name : {"passwd", "group", "shadow", "gshadow", "subuid", "subgid"}) {
     host("node1").put("/etc/" + name, "own");
