@@ -4,16 +4,20 @@ file(GLOB kinds CONFIGURE_DEPENDS kinds/*.cc)
 systole_library(crmd_services
   SOURCES
     candidates.cc
+    claims.cc
     cluster_files.cc
     description.cc
     edit_review.cc
     engine.cc
     kinds.cc
+    metadata_cache.cc
     needed_files.cc
     node_work.cc
     relations.cc
+    renaming.cc
     service.cc
     service_change.cc
+    service_index.cc
     stopping.cc
     unit_takeover.cc
     wishes.cc
@@ -21,6 +25,8 @@ systole_library(crmd_services
     words.cc
     writing.cc
     file/file_change.cc
+    file/omitted_settings.cc
+    file/renamed_entries.cc
     file/services_file.cc
     file/yaml_tree.cc
     ${kinds}

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/mirrors/configured.h"
+#include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 
@@ -39,13 +40,17 @@ bool may_run_on(xml::Element configuration, xml::Element top, const std::string&
   return is_allowed;
 }
 
-std::set<std::string> excluded_nodes_of(const change::Preview& preview, xml::Element primitive) {
-  const xml::Element configuration = preview.configuration.root();
+std::set<std::string> excluded_nodes_of(const change::Preview& preview, const ServiceIndex& index,
+                                        xml::Element primitive) {
   const xml::Element top = top_level_of(primitive);
-  const Member member = read_member(primitive);
-  const std::vector<std::string> mirrored = mirrors::nodes_of_mirror(
-      configuration,
-      member.is(model::AgentRole::kMirror) ? member.identity() : std::string(top.id()));
+  const xml::Document excerpt = index.excerpt(std::string(top.id()));
+  const xml::Element configuration = excerpt.root().first_child("configuration");
+  // The mirror of a renamed service has kept its name, unlike its clone.
+  const model::AgentTraits traits = cib::traits_of(primitive);
+  std::string_view service = top.id();
+  if (traits.is(model::AgentRole::kMirror) && service.ends_with(traits.companion_suffix))
+    service.remove_suffix(traits.companion_suffix.size());
+  const std::vector<std::string> mirrored = mirrors::nodes_of_mirror(configuration, service);
   std::set<std::string> excluded;
   for (const policy::view::Node& node : preview.prediction.after.nodes) {
     if (!may_run_on(configuration, top, node.name, Moves::kCount) ||
@@ -95,6 +100,7 @@ std::vector<Candidate> find_candidates(const change::Preview& preview,
     before.emplace(member.id, member);
   }
   claims.erase("");
+  const ServiceIndex index(preview.configuration.root());
   std::vector<Candidate> candidates;
   for (const xml::Element element : change::elements_in(preview.configuration.root())) {
     if (!element.is("primitive") || element.parent().is("bundle")) continue;
@@ -105,8 +111,8 @@ std::vector<Candidate> find_candidates(const change::Preview& preview,
     const bool is_no_program = member.agent.type.empty() || member.agent.type == "remote" ||
                                member.is(model::AgentRole::kFenceDevice);
     if (is_no_program || (is_same && !also.contains(member.id))) continue;
-    candidates.push_back(
-        {member, element, claims.contains(claim_of(member)), excluded_nodes_of(preview, element)});
+    candidates.push_back({member, element, claims.contains(claim_of(member)),
+                          excluded_nodes_of(preview, index, element)});
   }
   return candidates;
 }

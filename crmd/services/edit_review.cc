@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "crmd/services/candidates.h"
+#include "crmd/services/claims.h"
 #include "crmd/services/kind.h"
 #include "crmd/services/standby_review.h"
 #include "crmd/services/unit_takeover.h"
@@ -19,13 +20,11 @@ bool may_ask_nodes(const cli::Call& call, Reach reach) {
 
 void object_to_double_claims(const change::Preview& preview,
                              const std::vector<Candidate>& candidates, Work& work) {
-  const xml::Element before = preview.cib.root().first_child("configuration");
+  const Claims before(preview.cib.root().first_child("configuration"));
+  const Claims after(preview.configuration.root());
   for (const Candidate& each : candidates) {
-    const std::string claim = claim_of(each.member);
-    if (claim.empty()) continue;
-    const auto old = change::find_resource(before, each.member.id);
-    if (old && claim_of(read_member(*old)) == claim) continue;
-    const auto free = check_unclaimed(preview.configuration.root(), each.member, each.primitive);
+    if (before.is_held_by(each.member)) continue;
+    const auto free = after.check_free(each.member, each.member.id);
     if (!free) work.objections.insert(free.error().message);
   }
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/services/claims.h"
 #include "crmd/services/kind.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
@@ -120,15 +121,7 @@ std::string claim_of(const Member& member) {
 
 base::Result<void> check_unclaimed(xml::Element configuration, const Member& member,
                                    xml::Element except) {
-  const std::string claim = claim_of(member);
-  if (claim.empty()) return {};
-  for (const xml::Element other : change::elements_in(configuration)) {
-    if (!other.is("primitive") || other == except || claim_of(read_member(other)) != claim)
-      continue;
-    return {base::Errc::kExists,
-            base::cat("the resource ", other.id(), " already manages ", claim)};
-  }
-  return {};
+  return Claims(configuration).check_free(member, except ? except.id() : "");
 }
 
 }  // namespace systole::crmd::services

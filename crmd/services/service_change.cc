@@ -4,26 +4,15 @@
 
 #include "crmd/facts/fence_agents.h"
 #include "crmd/facts/setting_names.h"
-#include "crmd/machines/site.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/services/kind.h"
+#include "crmd/services/service_index.h"
 #include "crmd/services/stopping.h"
 #include "crmd/services/witness_cover.h"
 #include "lib/base/strings.h"
-#include "lib/ocf/metadata_source.h"
 
 namespace systole::crmd::services {
 namespace {
-
-base::Result<void> load_metadata(Member& member) {
-  const auto text = machines::Site::current().agent_metadata(member.agent);
-  auto metadata = text ? ocf::parse_metadata(*text) : text.error();
-  if (!metadata)
-    return {metadata.error().code, base::cat("cannot use the agent ", ocf::to_string(member.agent),
-                                             ": ", metadata.error().message)};
-  member.metadata = *std::move(metadata);
-  return {};
-}
 
 /// `old` is null for a new member. Its parameters count as known.
 base::Result<void> check_parameters(const Member& member, const Member* old) {
@@ -47,12 +36,14 @@ base::Result<void> check_parameters(const Member& member, const Member* old) {
   return {};
 }
 
-base::Result<void> complete_members(const Completion& completion) {
+base::Result<void> complete_members(const Completion& completion, MetadataCache& cache) {
   std::vector<std::pair<const Member*, const Member*>> changed;
   for (Member& member : completion.after.members) {
     const Member* old = member.is_new ? nullptr : completion.before.existing(member.id);
     if (old != nullptr && old->parameters == member.parameters) continue;
-    if (auto done = load_metadata(member); !done) return done;
+    auto metadata = cache.load(member.agent);
+    if (!metadata) return metadata.error();
+    member.metadata = *std::move(metadata);
     changed.emplace_back(&member, old);
   }
   // In the order of the kinds, so that a guest sees the device of a new mirror.
@@ -77,9 +68,10 @@ base::Result<std::vector<Difference>> open_differences(xml::Element configuratio
            std::ranges::includes(present.parameters, wanted.parameters) &&
            std::ranges::includes(present.meta, wanted.meta);
   };
+  const ServiceIndex index(configuration);
   for (Difference& each : differences) {
     if (each.is_removal() || have_same_members(each.before, each.after)) continue;
-    const auto present = read_service(configuration, each.before.name);
+    const auto present = index.read(each.before.name);
     if (!present) return present.error();
     if (have_same_members(*present, each.before)) continue;
     if (!std::ranges::equal(present->members, each.after.members, is_as_wanted))
@@ -112,8 +104,8 @@ void object_to_lost_storage(const Difference& difference, const change::Preview&
 
 base::Result<void> ServiceChange::add(xml::Element configuration, Difference difference) {
   review_.nodes().leave_out_voters(configuration);
-  base::Result<void> done =
-      complete_members({difference.before, difference.after, review_.nodes(), review_.work()});
+  base::Result<void> done = complete_members(
+      {difference.before, difference.after, review_.nodes(), review_.work()}, metadata_);
   if (done) differences_.push_back(std::move(difference));
   return done;
 }

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "crmd/services/edit_review.h"
+#include "crmd/services/metadata_cache.h"
 #include "crmd/services/writing.h"
 
 namespace systole::crmd::services {
@@ -35,6 +36,7 @@ class ServiceChange {
 
   const facts::Source& source_;
   EditReview review_;
+  MetadataCache metadata_;
   bool is_asked_;  ///< a person confirms the plan
   std::vector<Difference> differences_;
   std::vector<std::string> early_stops_;  ///< see stopping.h

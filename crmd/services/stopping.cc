@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
@@ -55,8 +56,14 @@ bool is_active_in(const policy::view::View& view, const std::string& id) {
 change::ChangeRequest stopping(std::vector<std::string> ids, std::vector<Difference> differences) {
   return {.edit = [ids = std::move(ids),
                    differences = std::move(differences)](xml::Element configuration) {
-    for (const std::string& id : ids)
-      std::ranges::for_each(resources_of(configuration, id), change::disable_resource);
+    ServiceIndex index(configuration);
+    for (const std::string& id : ids) {
+      const auto disable = [&](xml::Element excerpt) {
+        std::ranges::for_each(resources_of(excerpt, id), change::disable_resource);
+        return base::Result<void>();
+      };
+      if (auto done = index.edit(id, {}, disable); !done) return done;
+    }
     for (const Difference& each : differences) {
       // The preference stays, so that no service moves twice.
       Relations kept = each.after.relations;
@@ -115,7 +122,8 @@ machines::Step early_stop_step(change::Application& application,
     }
     base::Result<void> done;
     for (const Difference& each : differences) {
-      if (done && each.before.form != Service::Form::kAbsent)
+      // A service that is being renamed does not have its new name yet.
+      if (done && change::find_resource(before, each.before.name))
         done = put_relations(configuration, each.before.name, each.before.relations);
     }
     return done;

@@ -1,8 +1,11 @@
 #include "crmd/services/writing.h"
 
 #include <algorithm>
+#include <set>
 
+#include "crmd/services/claims.h"
 #include "crmd/services/kind.h"
+#include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 
@@ -21,20 +24,42 @@ void write_values(xml::Element primitive, std::string_view set_tag,
   }
 }
 
-void remove_dropped_parts(xml::Element configuration, const Difference& difference) {
-  const Service& before = difference.before;
-  if (difference.is_removal()) {
-    for (const xml::Element each : resources_of(configuration, before.name))
-      change::remove_resource(configuration, each);
-    return;
+/// The ids of the services and members that go, with the companions of the services.
+std::set<std::string> dropped_ids(xml::Element configuration,
+                                  const std::vector<Difference>& differences) {
+  std::set<std::string> ids;
+  for (const auto& [before, after] : differences) {
+    if (after.form == Service::Form::kAbsent) ids.insert(before.name);
+    for (const Member& member : before.members) {
+      if (after.existing(member.id) == nullptr) ids.insert(member.id);
+    }
   }
-  for (const Member& member : before.members) {
-    if (difference.after.existing(member.id) != nullptr) continue;
-    if (const auto primitive = change::find_resource(configuration, member.id))
-      change::remove_resource(configuration,
-                              member.is_companion ? primitive->parent() : *primitive);
+  for (const cib::ServiceElements& service : cib::find_services(configuration)) {
+    const bool goes = ids.contains(std::string(service.main.id()));
+    for (const xml::Element clone : service.companions) {
+      if (goes || ids.contains(std::string(clone.first_child("primitive").id())))
+        ids.emplace(clone.id());
+    }
   }
-  drop_relations(configuration, before.name, before.relations, difference.after.relations);
+  return ids;
+}
+
+void remove_dropped_parts(xml::Element configuration, const std::vector<Difference>& differences) {
+  const std::set<std::string> ids = dropped_ids(configuration, differences);
+  xml::Element resources = configuration.first_child("resources");
+  const std::vector<xml::Element> elements = change::elements_in(resources);
+  // Each removal searches all constraints, so the resources are removed as one group.
+  xml::Element dropped = resources.append("group");
+  for (const xml::Element each : elements) {
+    const bool is_resource = each.is("primitive") || each.parent() == resources;
+    if (is_resource && !each.is("template") && ids.contains(std::string(each.id())))
+      dropped.move_here(each, {});
+  }
+  change::remove_resource(configuration, dropped);
+  for (const auto& [before, after] : differences) {
+    if (after.form != Service::Form::kAbsent)
+      drop_relations(configuration, before.name, before.relations, after.relations);
+  }
 }
 
 base::Result<xml::Element> append_top_level(xml::Element configuration, std::string_view tag,
@@ -72,11 +97,10 @@ void put_in_order(xml::Element group, const std::vector<xml::Element>& wanted) {
   }
 }
 
-/// Adds the primitives with a new claim to `claimants`.
+/// Adds the members with a new claim to `claimants`.
 base::Result<void> write_members(xml::Element configuration, const Difference& difference,
-                                 std::vector<xml::Element>& claimants) {
+                                 std::vector<Member>& claimants) {
   const auto& [before, after] = difference;
-  if (difference.is_removal() || have_same_members(before, after)) return {};
   const auto group = before.form == Service::Form::kAbsent
                          ? append_top_level(configuration, "group", after.name)
                          : change::find_resource(configuration, after.name);
@@ -91,12 +115,25 @@ base::Result<void> write_members(xml::Element configuration, const Difference& d
     write_values(*primitive, change::kMeta, old.meta, member.meta);
     if (member.is_new || old.meta != member.meta)
       kind_of(member.agent).write(configuration, *group, *primitive, member);
-    if (claim_of(old) != claim_of(member)) claimants.push_back(*primitive);
+    if (claim_of(old) != claim_of(member)) claimants.push_back(read_member(*primitive));
     if (!member.is_companion) order.push_back(*primitive);
   }
   put_in_order(*group, order);
   for (const Kind* kind : all_kinds()) kind->update(configuration, *group);
   return {};
+}
+
+base::Result<void> write_relations(ServiceIndex& index, const Service& service) {
+  const Relations present = index.read(service.name).value_or({}).relations;
+  std::vector<std::string> related;
+  for (const auto names : {&Relations::with, &Relations::apart_from, &Relations::after}) {
+    for (const std::string& other : service.relations.*names) {
+      if (std::ranges::count(present.*names, other) == 0) related.push_back(other);
+    }
+  }
+  return index.edit(service.name, related, [&](xml::Element excerpt) {
+    return put_relations(excerpt, service.name, service.relations);
+  });
 }
 
 }  // namespace
@@ -114,19 +151,24 @@ base::Result<void> write_differences(xml::Element configuration,
     return {base::Errc::kPermission, "you may not read the whole configuration"};
   // In this order, an address can pass from one service to another, and a service can name a later
   // one.
-  for (const Difference& each : differences) remove_dropped_parts(configuration, each);
-  std::vector<xml::Element> claimants;
+  remove_dropped_parts(configuration, differences);
+  ServiceIndex index(configuration);
+  std::vector<Member> claimants;
   for (const Difference& each : differences) {
-    if (auto done = write_members(configuration, each, claimants); !done) return done;
+    if (each.is_removal() || have_same_members(each.before, each.after)) continue;
+    const auto write = [&](xml::Element excerpt) {
+      return write_members(excerpt, each, claimants);
+    };
+    if (auto done = index.edit(each.after.name, {}, write); !done) return done;
   }
   std::reverse(claimants.begin(), claimants.end());
-  for (const xml::Element each : claimants) {
-    if (auto free = check_unclaimed(configuration, read_member(each), each); !free) return free;
+  const Claims claims(configuration);
+  for (const Member& each : claimants) {
+    if (auto free = claims.check_free(each, each.id); !free) return free;
   }
   for (const Difference& each : differences) {
     if (each.is_removal()) continue;
-    if (auto done = put_relations(configuration, each.after.name, each.after.relations); !done)
-      return done;
+    if (auto done = write_relations(index, each.after); !done) return done;
   }
   return {};
 }

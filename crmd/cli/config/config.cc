@@ -11,6 +11,7 @@
 #include "crmd/cli/config/masking_filter.h"
 #include "crmd/machines/foreground.h"
 #include "crmd/services/edit_review.h"
+#include "crmd/services/file/omitted_settings.h"
 #include "crmd/services/file/services_file.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -184,7 +185,8 @@ Result<int> show_services_file(cli::Call& call) {
   if (!cib) return cib.error();
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
-  call.print(services::services_file_text(configuration));
+  call.print(services::services_file_text(configuration) +
+             services::omitted_settings_text(call, configuration));
   return 0;
 }
 

@@ -81,9 +81,11 @@ base::Result<int> remove_service(cli::Call& call, change::Application& applicati
     preview.warnings.push_back(present->form == services::Service::Form::kAbsent
                                    ? base::cat("There is no resource ", name, ".")
                                    : base::cat(name, " is then deleted, with its constraints."));
-    if (present->first(model::AgentRole::kMirror) != nullptr)
-      preview.warnings.emplace_back(
-          "The mirror keeps its data. The same 'service add' brings them back.");
+    if (const services::Member* mirror = present->first(model::AgentRole::kMirror)) {
+      preview.warnings.push_back(base::cat(
+          "The mirror keeps its data. The same 'service add' brings them back",
+          mirror->identity() == name ? "" : ", with the old name " + mirror->identity(), "."));
+    }
     services::object_to_running(preview, name, found);
     return change::object_to_outages(preview, application.source(), found);
   };

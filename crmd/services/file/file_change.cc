@@ -1,12 +1,15 @@
 #include "crmd/services/file/file_change.h"
 
 #include <algorithm>
+#include <set>
 
 #include "crmd/change/assignment.h"
 #include "crmd/services/description.h"
+#include "crmd/services/file/renamed_entries.h"
 #include "crmd/services/file/services_file.h"
 #include "crmd/services/file/yaml_tree.h"
 #include "crmd/services/service_change.h"
+#include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 #include "lib/client/file_input.h"
@@ -54,10 +57,17 @@ class FileComparison {
  public:
   FileComparison(const facts::Cib& cib, const ServicesFile& file, ServiceChange& result)
       : configuration_(cib.document.root().first_child("configuration")),
-        view_(policy::view::build_view(policy::plan(*cib.snapshot))),
+        index_(configuration_),
         file_(file),
         result_(result),
-        work_(result.review().work()) {}
+        work_(result.review().work()) {
+    for (const ServicesFile::Entry& entry : file.services) listed_.insert(entry.name);
+    const policy::view::View view = policy::view::build_view(policy::plan(*cib.snapshot));
+    for (const policy::view::Resource& each : view.resources) {
+      if (each.maintenance || (!each.managed && !view.cluster.lacks_fence_device))
+        left_alone_.insert(each.id);
+    }
+  }
 
   base::Result<void> add_listed() {
     for (const ServicesFile::Entry& entry : file_.services) {
@@ -70,8 +80,8 @@ class FileComparison {
   base::Result<void> add_omitted(bool prunes) {
     for (const cib::ServiceElements& each : cib::find_services(configuration_)) {
       const std::string name(each.main.id());
-      if (is_in_file(name)) continue;
-      const Service service = read_service(configuration_, name).value_or({});
+      if (listed_.contains(name)) continue;
+      const Service service = index_.read(name).value_or({});
       if (describe(service).described.empty()) continue;
       if (!prunes) {
         work_.warnings.insert(base::cat("The file does not have the service ", name,
@@ -85,19 +95,14 @@ class FileComparison {
   }
 
  private:
-  bool is_in_file(const std::string& name) const {
-    return std::ranges::count(file_.services, name, &ServicesFile::Entry::name) > 0;
-  }
-
   base::Result<void> add_entry(const ServicesFile::Entry& entry) {
-    const auto before = read_service(configuration_, entry.name);
+    const auto before = index_.read(entry.name);
     const auto after = before ? as_described(*before, entry.words) : before;
     if (!after) return after.error();
     for (const Word& word : {kWith, kApartFrom, kAfter}) {
       for (const std::string& other : entry.words.values(word)) {
-        if (const auto found = change::find_resource(configuration_, other);
-            !found && !is_in_file(other))
-          return found.error();
+        if (!index_.has_resource(other) && !listed_.contains(other))
+          return change::find_resource(configuration_, other).error();
       }
     }
     if (!have_same_members(*before, *after)) object_to_maintenance(*before);
@@ -107,14 +112,11 @@ class FileComparison {
 
   /// A scheduled run must not stop a member, or take one over, while somebody works on the service.
   void object_to_maintenance(const Service& service) {
-    for (const policy::view::Resource& each : view_.resources) {
-      const bool is_left_alone =
-          each.maintenance || (!each.managed && !view_.cluster.lacks_fence_device);
-      if (!is_left_alone || (each.id != service.name && service.existing(each.id) == nullptr))
-        continue;
-      work_.objections.insert(
-          base::cat(service.name, " is in maintenance, and the file changes its members"));
-    }
+    const auto is_left_alone = [&](const Member& each) { return left_alone_.contains(each.id); };
+    if (!left_alone_.contains(service.name) && std::ranges::none_of(service.members, is_left_alone))
+      return;
+    work_.objections.insert(
+        base::cat(service.name, " is in maintenance, and the file changes its members"));
   }
 
   void warn_of_secrets(const ServicesFile::Entry& entry) {
@@ -130,11 +132,30 @@ class FileComparison {
   }
 
   xml::Element configuration_;
-  policy::view::View view_;
+  ServiceIndex index_;
+  std::set<std::string> listed_;      ///< the names in the file
+  std::set<std::string> left_alone_;  ///< the resources that the cluster does not manage now
   const ServicesFile& file_;
   ServiceChange& result_;
   Work& work_;
 };
+
+/// Only --prune lets the old name disappear. Without it, the file asks for a second service, which
+/// is possible unless a member manages something that exists only once.
+base::Result<NewNames> choose_new_names(xml::Element configuration, const ServicesFile& file,
+                                        bool prunes) {
+  NewNames names = find_renamed_entries(configuration, file);
+  if (prunes) return names;
+  const ServiceIndex index(configuration);
+  for (const auto& [old_name, new_name] : names) {
+    for (const Member& member : index.read(old_name).value_or({}).members) {
+      if (claim_of(member).empty()) continue;
+      return {base::Errc::kExists, base::cat(new_name, " has the same members as ", old_name,
+                                             "; to rename the service, add --prune")};
+    }
+  }
+  return NewNames();
+}
 
 base::Result<void> compare_with_file(const cli::Call& call, const change::Invocation& invocation,
                                      ServiceChange& result) {
@@ -153,14 +174,24 @@ base::Result<void> compare_with_file(const cli::Call& call, const change::Invoca
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration)
     return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
+  const auto names = choose_new_names(configuration, *file, call.has(kPrune));
+  if (!names) return about_file(names.error());
+  if (const auto renamed = rename_services(configuration, *names); !renamed)
+    return about_file(renamed.error());
+  for (const auto& [old_name, new_name] : *names) {
+    result.review().work().warnings.insert(base::cat(old_name, " is renamed to ", new_name,
+                                                     ". Its members keep their ids and settings."));
+  }
   FileComparison comparison(*cib, *file, result);
   // A wrong property is found before any node is asked.
   base::Result<void> done = write_properties(xml::Document::copy_of(configuration).root(), *file);
   if (done) done = comparison.add_listed();
   if (done) done = comparison.add_omitted(call.has(kPrune));
   if (!done) return about_file(done.error());
-  result.begin_with(
-      [parsed = *file](xml::Element draft) { return write_properties(draft, parsed); });
+  result.begin_with([parsed = *file, new_names = *names](xml::Element draft) {
+    const base::Result<void> renamed = rename_services(draft, new_names);
+    return renamed ? write_properties(draft, parsed) : renamed;
+  });
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "crmd/change/cluster_parts.h"
 #include "crmd/services/description.h"
 #include "crmd/services/file/yaml_tree.h"
+#include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 #include "lib/cli/json.h"
@@ -160,7 +161,7 @@ bool is_services_file(std::string text) {
   std::erase_if(text, [](unsigned char c) { return c == 0 || c > '~'; });
   for (const std::string_view each : base::split(text, "\r\n")) {
     const std::string_view line = base::trim(each);
-    if (line.empty() || line.starts_with('#')) continue;
+    if (line.empty() || line.starts_with('#') || is_conflict_marker(line)) continue;
     if (line.starts_with('<')) return false;
     const std::size_t colon = line.find(':');
     return line.find_first_of("-%{") == 0 ||
@@ -201,8 +202,9 @@ base::Result<ServicesFile> parse_services_file(const std::string& text) {
 std::string services_file_text(xml::Element configuration) {
   std::string entries;
   std::vector<std::string> omitted;
+  const ServiceIndex index(configuration);
   for (const cib::ServiceElements& each : cib::find_services(configuration)) {
-    const Service service = read_service(configuration, std::string(each.main.id())).value_or({});
+    const Service service = index.read(std::string(each.main.id())).value_or({});
     const Description description = describe(service);
     if (description.described.empty()) {
       omitted.emplace_back(each.main.id());

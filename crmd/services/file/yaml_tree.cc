@@ -27,8 +27,62 @@ constexpr std::size_t kLargestTree = 16 << 20;
   throw YAML::ParserException(mark, message);
 }
 
+/// The lines of a file, in which yaml-cpp's columns count. Of UTF-16, only the ASCII is right.
+std::vector<std::string> lines_of_yaml(std::string text) {
+  std::erase(text, '\0');
+  for (const std::string_view order_mark : {"\xEF\xBB\xBF", "\xFF\xFE", "\xFE\xFF"}) {
+    if (text.starts_with(order_mark)) text.erase(0, order_mark.size());
+  }
+  std::istringstream stream(text);
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(stream, line);) lines.push_back(line);
+  return lines;
+}
+
+/// The position after the quote that ends a scalar, or npos.
+std::size_t find_closing_quote(std::string_view line, std::size_t from, char quote) {
+  for (std::size_t at = from; at < line.size(); ++at) {
+    const bool is_escape = quote == '"' ? line[at] == '\\' : line.substr(at, 2) == "''";
+    if (is_escape) {
+      ++at;
+    } else if (line[at] == quote) {
+      return at + 1;
+    }
+  }
+  return std::string_view::npos;
+}
+
+/// Whether the scalar at `mark` begins with a quote that has no partner. yaml-cpp would read on
+/// to the next quote or to the end of the file, but YAML lets a scalar continue only in lines that
+/// are indented more than its key.
+bool has_unclosed_quote(const std::vector<std::string>& lines, const YAML::Mark& mark,
+                        int key_column) {
+  constexpr std::size_t kNone = std::string::npos;
+  auto number = static_cast<std::size_t>(mark.line);
+  if (number >= lines.size()) return false;
+  const std::string& first = lines[number];
+  auto at = static_cast<std::size_t>(mark.column);
+  // An anchor or a tag may come first.
+  while (at < first.size() && (first[at] == '&' || first[at] == '!'))
+    at = first.find_first_not_of(' ', first.find(' ', at));
+  if (at >= first.size() || (first[at] != '"' && first[at] != '\'')) return false;
+  if (find_closing_quote(first, at + 1, first[at]) != kNone) return false;
+  while (++number < lines.size()) {
+    const std::string& line = lines[number];
+    const std::size_t indentation = line.find_first_not_of(" \t\r");
+    if (indentation == kNone) continue;
+    if (static_cast<int>(indentation) <= key_column) return true;
+    const std::size_t end = find_closing_quote(line, 0, first[at]);
+    // A quote that text follows is the beginning of another scalar.
+    if (end != kNone) return end < line.size() && line.find_first_of(" \t\r,]}", end) != end;
+  }
+  return true;
+}
+
 class TreeBuilder final : public YAML::EventHandler {
  public:
+  explicit TreeBuilder(std::vector<std::string> lines) : lines_(std::move(lines)) {}
+
   YamlNode take_root() { return std::move(root_); }
 
   void OnDocumentStart(const YAML::Mark& /*mark*/) override {}
@@ -38,6 +92,10 @@ class TreeBuilder final : public YAML::EventHandler {
   }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& value) override {
+    if (!open_.empty() && open_.back().is_block_map && !open_.back().key)
+      open_.back().key_column = mark.column;
+    if (has_unclosed_quote(lines_, mark, key_column()))
+      refuse_yaml(mark.line + 1, "a quote begins here, but is not closed; add the closing quote");
     YamlNode node = make(YamlNode::Type::kScalar, mark, tag);
     node.text = value;
     finish(std::move(node), anchor);
@@ -51,11 +109,12 @@ class TreeBuilder final : public YAML::EventHandler {
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value /*style*/) override {
-    open_.push_back({make(YamlNode::Type::kList, mark, tag), anchor});
+    open_.push_back({make(YamlNode::Type::kList, mark, tag), anchor, key_column()});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                  YAML::EmitterStyle::value /*style*/) override {
-    open_.push_back({make(YamlNode::Type::kMap, mark, tag), anchor});
+                  YAML::EmitterStyle::value style) override {
+    open_.push_back({make(YamlNode::Type::kMap, mark, tag), anchor, key_column(),
+                     style != YAML::EmitterStyle::Flow});
   }
   void OnSequenceEnd() override { OnMapEnd(); }
   void OnMapEnd() override {
@@ -68,9 +127,13 @@ class TreeBuilder final : public YAML::EventHandler {
   struct Open {
     YamlNode node;
     YAML::anchor_t anchor = YAML::NullAnchor;
+    int key_column = -1;  ///< of the last key outside of brackets, here or in a parent
+    bool is_block_map = false;
     std::optional<YamlNode> key{};       ///< whose value comes next
     std::map<std::string, int> lines{};  ///< of its keys
   };
+
+  int key_column() const { return open_.empty() ? -1 : open_.back().key_column; }
 
   void count(const YamlNode& node, std::size_t depth, int line) {
     bytes_ += sizeof node + node.key.size() + node.text.size();
@@ -120,6 +183,7 @@ class TreeBuilder final : public YAML::EventHandler {
     map.key = std::move(key);
   }
 
+  std::vector<std::string> lines_;
   YamlNode root_;
   std::vector<Open> open_;
   std::map<YAML::anchor_t, YamlNode> anchors_;
@@ -145,6 +209,11 @@ base::Result<void> prepare_lines(std::string& text) {
 
 }  // namespace
 
+bool is_conflict_marker(std::string_view line) {
+  const std::string_view word = line.substr(0, line.find_first_of(" \r"));
+  return word == "<<<<<<<" || word == "|||||||" || word == "=======" || word == ">>>>>>>";
+}
+
 base::Error error_at(int line, std::string_view message) {
   return {base::Errc::kInvalidArgument, base::cat("line ", line, ": ", message)};
 }
@@ -153,7 +222,12 @@ base::Result<YamlNode> parse_yaml(std::string text) {
   if (text.size() > kLargestYaml) return {base::Errc::kTooLarge, "the file is larger than 1 MiB"};
   if (const auto prepared = prepare_lines(text); !prepared) return prepared.error();
   std::istringstream stream(text);
-  TreeBuilder builder;
+  std::vector<std::string> lines = lines_of_yaml(text);
+  if (const auto marker = std::ranges::find_if(lines, is_conflict_marker); marker != lines.end()) {
+    return error_at(static_cast<int>(marker - lines.begin()) + 1,
+                    "this is a conflict marker; finish the merge first");
+  }
+  TreeBuilder builder(std::move(lines));
   try {
     // Each empty document counts towards the limit, so the loop ends even if the parser is stuck.
     for (YAML::Parser parser(stream); parser.HandleNextDocument(builder);) {

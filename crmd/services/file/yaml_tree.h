@@ -21,8 +21,12 @@ struct YamlNode {
 };
 
 /// Reads one document, and expands its aliases. It limits the size, the nesting and the expansion,
-/// and refuses repeated keys and tags. Errors: kInvalidArgument with the line, and kTooLarge.
+/// and refuses repeated keys, tags, unclosed quotes and conflict markers. Errors: kInvalidArgument
+/// with the line, and kTooLarge.
 base::Result<YamlNode> parse_yaml(std::string text);
+
+/// Whether a merge in git has written this line.
+bool is_conflict_marker(std::string_view line);
 
 base::Error error_at(int line, std::string_view message);
 

@@ -27,7 +27,8 @@ base::Result<Wish> agent_wish(const std::string& text) {
       value =
           &(wish.parameters[std::string(parts[i].substr(0, equals))] = parts[i].substr(equals + 1));
     } else if (value != nullptr) {
-      *value += base::cat(",", parts[i]);
+      // The split has dropped repeated commas, which belong to the value here.
+      value->append(parts[i - 1].end(), parts[i].end());
     } else {
       return {base::Errc::kUsage,
               base::cat("write the parameters of ", name, " as ", name, ",NAME=VALUE")};

@@ -70,7 +70,9 @@ const Member* mirrored_mount(const Service& service) {
 
 base::Result<mirrors::MirrorSetup> survey_wanted_mirror(const Completion& completion,
                                                         const Member& member) {
-  auto request = mirrors::parse_mirror(completion.after.name, member.note("word"));
+  // The mirror of a renamed service has kept its name.
+  auto request = mirrors::parse_mirror(member.is_new ? completion.after.name : member.identity(),
+                                       member.note("word"));
   const auto cluster = request ? completion.nodes.cluster() : request.error();
   if (!cluster) return cluster.error();
   request->planned_files = completion.work.new_mirror_files;
@@ -169,7 +171,7 @@ class MirrorKind final : public Kind {
     if (std::ranges::count_if(change::elements_in(configuration), is_node) > 2)
       member.notes["on"] = member.notes["nodes"];
     // The CIB does not have the disk.
-    const auto text = process::read_file(mirrors::resource_path(service));
+    const auto text = process::read_file(mirrors::resource_path(member.identity()));
     if (text) member.notes["disk"] = mirrors::disks_in(*text, nodes);
   }
 

@@ -197,6 +197,40 @@ class ServicesFile(FileTest):
         self.save()
         self.assertNotIn("app-Dummy", self.change("apply services --prune"))
 
+    def omitted(self):
+        """The comments on single settings."""
+        lines = self.run_tool("systole config show --services").splitlines()
+        return [line.removeprefix("#   ") for line in lines if line.startswith("#   ")]
+
+    def test_a_comment_names_each_omitted_setting(self):
+        """The defaults of `service add` and the state of operation get none, and secrets are masked."""
+        for line in ("stop app", "maintenance on web --force"):
+            self.change(line)
+        self.assertEqual(self.omitted(), [])
+        for line in ("set web-Dummy start.timeout=7min", "set web migration-threshold=2", "unset app failure-policy"):
+            self.change(line)
+        self.run_tool("crm_resource --resource app-Dummy --meta --set-parameter password --parameter-value sesame")
+        for text in ('<rsc_location id="pin" rsc="web-Dummy" node="a" score="7"/>',
+                     '<rsc_order id="chain"><resource_set id="set"><resource_ref id="web"/></resource_set></rsc_order>'):
+            self.run_tool(f"cibadmin --create --scope constraints --xml-text '{text}'")
+        self.assertEqual(self.omitted(), ["web: meta migration-threshold: 2", "web-Dummy: op start 0s: timeout=7min",
+                                          "the constraint pin", "app: meta failure-policy is removed",
+                                          "app-Dummy: meta password: ****", "the constraint chain"])
+        self.assertIn("No changes", self.run_tool("systole plan -", 0, self.run_tool("systole config show --services")))
+
+    def test_a_renamed_service_keeps_its_settings_and_runs_on(self):
+        """Other services and the user's constraints follow the new name."""
+        self.change("set web start.timeout=7min migration-threshold=2")
+        self.run_tool("crm_resource --resource web --ban --node a")
+        self.run_tool(f"crm_simulate -S -x {self.file} -O {self.file}")
+        printed = self.run_tool("systole config show --services")
+        (self.folder / "services").write_text(printed.replace("  web:", "  shop:").replace("after: web", "after: shop"))
+        self.assertRegex(self.run_tool("systole apply services --prune --yes"), r"(?s)web is renamed to shop.* 0 actions")
+        self.assertEqual(self.values("constraints/*", "id"), ["shop-prefers", "app-after-shop", "cli-ban-shop-on-a"])
+        self.assertEqual(self.omitted(), ["shop: meta migration-threshold: 2", "web-Dummy: op start 0s: timeout=7min",
+                                          "the constraint cli-ban-shop-on-a"])
+        self.assertIn("No changes", self.run_tool("systole plan services --prune"))
+
     def test_values_get_the_checks_of_the_commands(self):
         """The error has the file and the line."""
         for text, error in (("services:\n  web: {agent: 'Dummy,faek=1'}", "services: line 3: web: ocf:heartbeat:Dummy has no"),

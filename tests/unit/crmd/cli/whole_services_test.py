@@ -162,6 +162,54 @@ class Files(ServiceTest):
         self.assertEqual(self.in_maintenance(), [])
 
 
+class MirrorInServicesFile(ServiceTest):
+    """A service with a mirror and a needed host, in the form that `service add` gives it."""
+
+    def setUp(self):
+        super().setUp()
+
+        def primitive(name, agent, **parameters):
+            values = "".join(f'<nvpair id="{name}-{key}" name="{key}" value="{value}"/>' for key, value in parameters.items())
+            return (f'<primitive id="{name}" class="ocf" provider="systole" type="{agent}">'
+                    f'<instance_attributes id="{name}-parameters">{values}</instance_attributes></primitive>')
+
+        def location(name, resource, score, attribute, test, *values):
+            terms = "".join(f'<expression id="{name}-{value}" attribute="{attribute}" operation="{test}" value="{value}"/>'
+                            for value in values)
+            rule = f'<rule id="{name}-rule" score="{score}">{terms}</rule>'
+            return f'<rsc_location id="{name}" rsc="{resource}">{rule}</rsc_location>'
+
+        mount = primitive("db-mount", "filesystem", device="/dev/drbd0", directory="/srv/db", fstype="ext4",
+                          options="data=journal")
+        self.load(f"""<group id="db">{mount}</group>
+            <clone id="db-mirror">{pairs("meta_attributes", "db-mirror", "promotable", "true")}
+            {primitive("db-drbd", "mirror", resource="db", nodes="a b")}</clone>
+            <clone id="db-needs">{primitive("db-reach", "reach", hosts="router", attribute="db-needs")}</clone>""",
+                  CONSTRAINTS.replace("on-disk", "db-with-db-mirror")
+                  + location("db-mirror-nodes", "db-mirror", "-INFINITY", "#uname", "ne", "a", "b")
+                  + location("db-needs-reachable", "db-mount", 10000, "db-needs", "eq", "reachable"))
+
+    def test_a_comment_names_the_mount_option(self):
+        """The parameters that follow from the mirror get none."""
+        lines = self.run_tool("systole config show --services").splitlines()
+        self.assertEqual([line for line in lines if ": parameter " in line], ["#   db-mount: parameter options: data=journal"])
+
+    def test_a_renamed_service_keeps_its_mirror(self):
+        """Only the probe of the needed host restarts, because its attribute changes."""
+        (self.folder / "new.yaml").write_text(self.run_tool("systole config show --services").replace("  db:", "  sql:"))
+        self.assert_rejected("apply new.yaml", "to rename the service, add --prune")
+        self.assertNotRegex(self.change("apply new.yaml --prune"), r"(Stop|Restart|Demote|Move) db-(mount|drbd)")
+        self.assertEqual(self.values("resources/*", "id"), ["power", "sql", "sql-mirror", "sql-needs"])
+        self.assertEqual(self.values("constraints/*", "id"), ["sql-with-sql-mirror", "sql-mirror-nodes", "sql-needs-reachable"])
+        self.assertEqual(self.values("nvpair[@name='attribute']") + self.values("expression[@value='reachable']", "attribute"),
+                         ["sql-needs"] * 2)
+        printed = self.run_tool("systole config show --services")
+        for text in ("  sql:\n    mirror: /dev/drbd0,/srv/db\n    needs: router\n", "options: data=journal", "resource: db\n"):
+            self.assertIn(text, printed)
+        self.assertIn("No changes", self.run_tool("systole plan new.yaml --prune"))
+        self.assertIn("with the old name db", self.change("service remove sql --force"))
+
+
 class Screens(ServiceTest):
     """A service is one row of the status, and one column of what-if."""
 

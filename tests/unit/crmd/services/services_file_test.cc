@@ -207,6 +207,14 @@ TEST(ServicesFile, AnErrorNamesItsLineAndTheRemedy) {
       {"    prefer: [a, b]", "takes one value"},
       {"    mount: /dev/a,/a,xfs\n    export: [192.0.2.0/24,ro]", "--export takes"},
       {"---\nversion: 1", "second document"},
+      {"    agent: \"Dummy,fake=x\n  db:\n    unit: db", "line 7: a quote begins here"},
+      {"    agent: 'Dummy,fake=it''s", "line 7: a quote begins here"},
+      {"    agent: &a \"Dummy,fake=\\\"", "line 7: a quote begins here"},
+      {"    agent: 'Dummy,fake=x\n  db:\n    unit: db'", "line 7: a quote begins here"},
+      {"    agent:\n      - \"Dummy\n      - \"Delay\"", "line 8: a quote begins here"},
+      {"<<<<<<< HEAD\n    needs: a\n=======\n    needs: b\n>>>>>>> x",
+       "line 7: this is a conflict"},
+      {"    needs: a\n>>>>>>> other", "line 8: this is a conflict marker"},
       {"    needs: &a [*a]", "contains it"},
       {"    needs: " + std::string(100, '[') + std::string(100, ']'), "too deeply"},
       {"#" + std::string(1 << 20, ' '), "larger than"}};
@@ -215,6 +223,45 @@ TEST(ServicesFile, AnErrorNamesItsLineAndTheRemedy) {
   EXPECT_THAT(Configured().apply("later: 1\nversion: 2"), HasSubstr("reads version 1"));
   EXPECT_THAT(Configured().apply("services: {}"), HasSubstr("'version: 1'"));
   EXPECT_THAT(Configured().apply(std::string(kHead)), HasSubstr("{} for none"));
+}
+
+TEST(ServicesFile, AConflictInTheFirstLineIsNotTakenForXml) {
+  const std::string text =
+      cat("<<<<<<< HEAD\n", kHead, "=======\n", kHead, ">>>>>>> other\n", kWeb);
+  EXPECT_TRUE(is_services_file(text));
+  EXPECT_THAT(Configured().apply(text), HasSubstr("line 1: this is a conflict marker"));
+}
+
+TEST(ServicesFile, ValuesKeepTheirQuotesAndCommas) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"Dummy,fake=a,,b", "a,,b"},
+      {"Dummy,,fake=a,,state=b,", "a"},
+      {"Dummy,fake=it's \"x", "it's \"x"},
+      {"'Dummy,fake=it''s' # it's", "it's"},
+      {"\"Dummy,fake=a\n\n      \\\"b\"", "a\n\"b"},
+      {"\n      'Dummy,fake=a\n      b'", "a b"},
+      {">-\n      Dummy,fake=a\n      \"b", "a \"b"}};
+  for (const auto& [written, value] : cases) {
+    const Configured cluster;
+    ASSERT_EQ(cluster.apply(cat(kHead, "  a: &x\n    agent: ", written, "\n")), "") << written;
+    EXPECT_EQ(cluster.service("a").members.front().parameter("fake"), value);
+    EXPECT_THAT(cluster.printed(), Not(HasSubstr("cannot express")));
+    cluster.expect_round_trip();
+  }
+}
+
+TEST(ServicesFile, IdsThatOtherResourcesHaveAreNotUsedAgain) {
+  const Configured cluster(R"(<primitive id="a-x" class="lsb" type="y"/>)");
+  EXPECT_EQ(cluster.apply(cat(kHead, "  a: {unit: [x, b-c]}\n  a-b: {unit: c}")), "");
+  EXPECT_NE(cluster.service("a").existing("a-x-2"), nullptr);
+  EXPECT_NE(cluster.service("a-b").existing("a-b-c-2"), nullptr);
+  EXPECT_THAT(cluster.apply(cat(kHead, "  a-b-c-monitor: {unit: d}")), HasSubstr("is in use"));
+}
+
+TEST(ServicesFile, ALoopThroughSeveralServicesIsRefused) {
+  EXPECT_THAT(Configured().apply(cat(kHead, "  a: {unit: a, after: b}\n  b: {unit: b, after: c}\n",
+                                     "  c: {unit: c, after: d}\n  d: {unit: d, after: a}")),
+              HasSubstr("d cannot depend on a"));
 }
 
 TEST(ServicesFile, AliasesWorkButCannotFillTheMemory) {
