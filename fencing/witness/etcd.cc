@@ -150,6 +150,7 @@ RecordResult Etcd::call(const RecordCall& call) {
   };
   const auto body = send();
   if (!body) {
+    if (call.kind == RecordCall::Kind::kWrite) next_trial_write_ = {};
     error_ = body.error().message;
     const bool is_refused = body.error().code == base::Errc::kPermission;
     return {.trouble = std::string(is_refused ? model::witness_trouble::kRefused

@@ -68,7 +68,7 @@ CountExchange::CountExchange(const std::string& mirror, std::string peer)
 
 WriteCounts CountExchange::observe(Milliseconds now, bool is_peer_online, bool is_urgent) {
   std::unique_lock lock(shared_->mutex);
-  const std::optional<WriteCount> own = shared_->stored;
+  const std::optional<WriteCount> own = observed_ = shared_->stored;
   lock.unlock();
   if (!is_peer_online) {
     peer_count_.reset();
@@ -105,6 +105,8 @@ base::Result<void> CountExchange::exchange(const std::optional<WriteCount>& own,
 void CountExchange::store(const std::optional<WriteCount>& wanted) {
   const std::lock_guard lock(shared_->mutex);
   if (!wanted || wanted == shared_->stored || shared_->wanted || shared_->is_foreign) return;
+  // A decision from before the last write would lower the count, which looks like a snapshot.
+  if (shared_->stored != observed_) return;
   shared_->wanted = wanted;
   shared_->has_work.notify_one();
 }

@@ -19,7 +19,7 @@ class CountExchange {
   /// Exchanges the counts when that is due, or at once with `is_urgent`. The peer's is left out
   /// unless its node is online.
   WriteCounts observe(Milliseconds now, bool is_peer_online, bool is_urgent);
-  /// Begins to store a count, unless the disk has it or is busy.
+  /// Begins to store a count, unless the disk has it, is busy, or has changed since observe().
   void store(const std::optional<WriteCount>& wanted);
 
  private:
@@ -31,6 +31,7 @@ class CountExchange {
   std::string peer_;
   std::shared_ptr<Shared> shared_;
   std::unique_ptr<client::AttributeClient> client_;
+  std::optional<WriteCount> observed_;  ///< the last result of observe()
   std::optional<WriteCount> published_;
   std::optional<WriteCount> peer_count_;
   Milliseconds next_exchange_{};
