@@ -7,10 +7,12 @@ systole_library(crmd_change
     children.cc
     cluster_parts.cc
     commit.cc
+    crm_resource.cc
     crmsh.cc
     difference.cc
     downtime.cc
     editing.cc
+    failed_migrations.cc
     maintenance.cc
     masked_values.cc
     operations.cc

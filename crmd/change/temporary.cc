@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "crmd/change/editing.h"
+#include "crmd/change/failed_migrations.h"
 #include "crmd/change/progress.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
@@ -71,6 +72,7 @@ bool remove_now(const Application& application, const std::string& resource) {
   wait_until_settled(
       source.cib, {preview.cib.clone(), {}}, application.timeout(),
       [&] { return source.read_options(); }, [](const Operation&) {});
+  static_cast<void>(abandon_failed_migrations(application, resource));
   for (int attempt = 0; attempt < kRemovalAttempts; ++attempt) {
     if (remove_now(application, resource)) ::_exit(0);
     std::this_thread::sleep_for(std::chrono::seconds(1));
@@ -78,9 +80,19 @@ bool remove_now(const Application& application, const std::string& resource) {
   ::_exit(1);
 }
 
+void remove_temporary_below(xml::Element root) {
+  std::vector<xml::Element> found = elements_in(root);
+  std::erase_if(found, [](xml::Element element) {
+    return !element.id().starts_with(kTemporaryPrefix) ||
+           !(element.is("rsc_location") || element.is(kInstance) || element.is(kMeta));
+  });
+  for (xml::Element element : found) element.remove();
+}
+
 }  // namespace
 
 void remove_temporary(xml::Element configuration, std::string_view resource) {
+  if (const auto found = find_resource(configuration, resource)) remove_temporary_below(*found);
   const xml::Element constraints = configuration.first_child("constraints");
   if (!constraints) return;
   const auto locations = constraints.children("rsc_location");
@@ -90,12 +102,7 @@ void remove_temporary(xml::Element configuration, std::string_view resource) {
 }
 
 void remove_all_temporary(xml::Element configuration) {
-  std::vector<xml::Element> found = elements_in(configuration);
-  std::erase_if(found, [](xml::Element element) {
-    return !element.id().starts_with(kTemporaryPrefix) ||
-           !(element.is("rsc_location") || element.is(kInstance));
-  });
-  for (xml::Element element : found) element.remove();
+  remove_temporary_below(configuration);
 }
 
 void append_expiry(xml::Element rule, base::Milliseconds timeout) {

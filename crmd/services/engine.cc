@@ -191,7 +191,7 @@ base::Result<void> EngineKind::take_over(const Takeover& takeover) const {
   for (const Candidate& candidate : takeover.candidates) {
     const Member& member = candidate.member;
     if (member.is_opaque && member.identity().empty()) continue;
-    EngineTakeover one{member, {}, mounts[member.id], takeover.work};
+    EngineTakeover one{member, {}, mounts[member.id], takeover.work, candidate.is_managed};
     takeover.nodes.ask([&](machines::Machine& node) -> base::Result<void> {
       if (!candidate.runs_on(node)) return {};
       auto survey = survey_engine(node, member);

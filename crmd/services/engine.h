@@ -51,6 +51,7 @@ struct EngineTakeover {
   EngineSurveys surveys;
   std::vector<std::string> mounts;  ///< the directories that its service mounts before it starts
   Work& work;
+  bool is_managed = false;               ///< see Candidate
   const EngineSurvey* source = nullptr;  ///< of the node with which the others are compared
 
   bool is_in_mounts(const std::string& path) const;

@@ -1,5 +1,6 @@
 """Virtual machines as services, with Debian's libvirt and an emulated processor."""
 
+import re
 import uuid
 
 from tests.harness import root as roots
@@ -39,8 +40,9 @@ def definition(name: str, disk: str) -> str:
 
 
 def define(node: machines.Machine, name: str, disk: str = "") -> None:
-    """Defines a guest on one node."""
-    write(node.root, "/root/guest.xml", definition(name, disk))
+    """Defines a guest with an empty CD drive on one node."""
+    drive = "<disk type='file' device='cdrom'><target dev='hdc'/><readonly/></disk>"
+    write(node.root, "/root/guest.xml", definition(name, disk).replace("</devices>", f"{drive}</devices>"))
     node.run("virsh define /root/guest.xml")
 
 
@@ -183,20 +185,78 @@ def newcomer(site: rack.Rack) -> None:
     expect_on(site, qemu("wiki"), 2)
 
 
-def snapshot(site: rack.Rack) -> None:
-    """A node does not boot the base image below a snapshot that it does not know."""
-    second = site.nodes[1]
-    second.run("chmod 777 /srv/data && virsh snapshot-create-as wiki top --disk-only")
-    expect_exit(second, f"systole move wiki node1 {FORCED}", 4, "had other disks on node2")
-    engines.settle(second)
-    expect_on(site, qemu("wiki"), 2)
-    expect_exit(second, f"systole sync wiki --yes && systole cleanup wiki {FORCED}", 0)
+def await_record(node: machines.Machine, command: str) -> None:
+    """Runs a command that changes a guest, and waits for the monitor that records the change."""
+    query = "cibadmin --query --scope crm_config | grep 'name=.systole-guest-secret'"
+    before = node.output(query)
+    node.run(command)
+    machines.wait_until(lambda: node.output(query) != before, 60, "the definition is recorded")
+
+
+def refused_migration(site: rack.Rack) -> None:
+    """libvirt refuses, because the other node lacks the guest's medium. The guest stays, also if the command is killed."""
+    first = site.nodes[0]
+    medium = "/var/lib/libvirt/images/tools.iso"
+    first.run(f"truncate --size 1M {medium} && virsh change-media mail hdc {medium} --insert --live")
+    process = engines.processes(first, qemu("mail"))
+    expect_exit(first, "systole move mail node2 --yes", 4, "migrate_to of mail-vm on node1 failed", "The move is abandoned")
+    is_temporary = "cibadmin --query --scope configuration | grep --quiet systole-temporary"
+    expect_exit(first, is_temporary, 1)
+    release = "systole claims release mail-vm node2"
+    expect_exit(first, "systole move mail node2 --yes", 3, release)
+    expect_exit(first, f"{release} --yes && systole move mail --yes --no-wait && {is_temporary}", 0)
+    machines.wait_until(lambda: first.run(is_temporary, check=False).returncode, 180, "the temporary settings are removed")
+    engines.settle(first)
+    expect_on(site, qemu("mail"), 1)
+    scenarios.expect(engines.processes(first, qemu("mail")), process, "the process after two refused migrations")
+    assert not re.search("Failed|unmanaged|blocked", first.output("crm_mon -1"))
+    boots = counts(site, "mail")
+    first.run(f"virsh change-media mail hdc --eject --live && {release} --yes")
+    expect_exit(first, "systole move mail node2 --yes && systole move mail node1 --yes", 0)
+    scenarios.expect(counts(site, "mail"), boots, "the boots and shutdowns after the repair")
+
+
+def one_definition(site: rack.Rack) -> None:
+    """An edit on the serving node and a snapshot follow the guest, also through a power cut. An edit on the standby does not."""
+    first, second = site.nodes
+    first.run("virsh desc wiki --config standby")
+    second.run("virsh desc wiki --config serving")
     expect_exit(second, f"systole move wiki node1 {FORCED}", 0)
-    expect_exit(site.nodes[0], "virsh domblklist wiki", 0, "wiki.top")
+    scenarios.expect(first.output("virsh desc wiki"), "serving", "the description after a move")
+    expect_exit(first, "cat /var/lib/systole/guests/wiki.replaced.xml", 0, "standby")
+    expect_exit(first, f"systole stop wiki {FORCED} && virsh desc wiki --config stopped", 0)
+    expect_exit(first, f"systole service change wiki --prefer node1 {FORCED} && systole start wiki {FORCED}", 0)
+    scenarios.expect(first.output("virsh desc wiki"), "stopped", "the description after an edit of the stopped guest")
+    expect_exit(first, f"systole service change wiki --prefer none {FORCED}", 0)
+    await_record(first, "chmod 777 /srv/data && virsh snapshot-create-as wiki top --disk-only")
+    expect_exit(first, "systole undo --dry-run || true", 0, "wiki-prefers")
+    engines.cut_power(site, qemu("wiki"), qemu("other"), "true")
+    expect_exit(second, "virsh domblklist wiki", 0, "wiki.top")
+    expect_exit(second, "virsh setmem wiki 15M --config && systole sync wiki --yes", 0, "Defining the guest wiki on node1")
+
+
+def added_again(site: rack.Rack) -> None:
+    """`service add` takes the definition of the user's node, and neither that of the other node nor the recorded one."""
+    first, second = site.nodes
+    expect_exit(first, f"systole service remove wiki {FORCED}", 0)
+    first.run("virsh desc wiki --config later")
+    expect_exit(first, f"{ADD} wiki {MOUNT} --vm wiki --prefer node2", 0, "node2 gets the definition", "an earlier service")
+    expect_on(site, qemu("wiki"), 2)
+    scenarios.expect(second.output("virsh desc wiki"), "later", "the description")
+
+
+def snapshot_of_release_5(site: rack.Rack) -> None:
+    """A node of that release records only a digest of the disks. No other node boots the image below its snapshot."""
+    second = site.nodes[1]
+    second.run(f"systole stop wiki {FORCED}")
+    second.run("crm_attribute --type crm_config --name systole-disks-1-wiki --update '0123456789abcdef node3'")
+    expect_exit(second, f"systole start wiki {FORCED}", 4, "had other disks on node3")
+    expect_on(site, qemu("wiki"))
 
 
 def run_guests(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES, prepare) as site:
-        for part in (set_up, by_force, objections, take_over, migrate, power, saved_in_maintenance, on_mount, newcomer, snapshot):
+        for part in (set_up, by_force, objections, take_over, migrate, refused_migration, power, saved_in_maintenance, on_mount,
+                     newcomer, one_definition, added_again, snapshot_of_release_5):
             part(site)

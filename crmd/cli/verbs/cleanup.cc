@@ -1,16 +1,12 @@
-#include <unistd.h>
-
 #include <algorithm>
-#include <filesystem>
 #include <set>
 
 #include "crmd/change/application.h"
+#include "crmd/change/crm_resource.h"
 #include "crmd/change/editing.h"
 #include "crmd/change/operations.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
-#include "lib/process/child.h"
-#include "lib/process/find_program.h"
 
 namespace systole::crmd::cleanup_command {
 namespace {
@@ -89,24 +85,14 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::
 }
 
 /// An empty `resource` stands for all.
-Result<void> run_crm_resource(cli::Call& call, const std::string& resource) {
+Result<void> clean_up(cli::Call& call, const std::string& resource) {
   const std::vector<std::string>& arguments = call.arguments();
-  std::error_code error;
-  std::string tool =
-      std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("crm_resource");
-  if (::access(tool.c_str(), X_OK) != 0) tool = process::find_program("crm_resource");
-  process::Command command{.argv = {tool, "--cleanup"}};
-  if (!resource.empty()) {
-    command.argv.insert(command.argv.end(), {"--force", "--resource", resource});
-  }
-  if (arguments.size() > 1) command.argv.insert(command.argv.end(), {"--node", arguments[1]});
-  const auto outcome = process::run(command, {.timeout = std::chrono::minutes(5)});
-  if (!outcome) return outcome.error();
-  const std::string errors(outcome->err.text());
-  if (outcome->end != process::End::kExited || outcome->code != 0) {
-    return {Errc::kInternal, cat("crm_resource --cleanup failed: ", errors)};
-  }
-  for (const std::string_view line : base::split(errors, "\n")) {
+  std::vector<std::string> words = {"--cleanup"};
+  if (!resource.empty()) words.insert(words.end(), {"--force", "--resource", resource});
+  if (arguments.size() > 1) words.insert(words.end(), {"--node", arguments[1]});
+  const auto errors = change::run_crm_resource(words);
+  if (!errors) return errors.error();
+  for (const std::string_view line : base::split(*errors, "\n")) {
     if (!line.empty()) call.warn(line);
   }
   return {};
@@ -153,7 +139,7 @@ Result<int> run_cleanup(cli::Call& call) {
   };
   const auto perform = [&]() -> Result<void> {
     for (const std::string& target : targets) {
-      if (auto done = run_crm_resource(call, target); !done) return done;
+      if (auto done = clean_up(call, target); !done) return done;
     }
     return {};
   };

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "crmd/change/editing.h"
+#include "crmd/change/failed_migrations.h"
 #include "crmd/change/subject.h"
 #include "crmd/cli/verbs/running.h"
 #include "lib/base/strings.h"
+#include "lib/client/claims_client.h"
 
 namespace systole::crmd::verbs {
 namespace {
@@ -21,7 +23,8 @@ using policy::view::View;
 constexpr std::string_view kMoveHelp =
     "Moves a resource with its group to NODE, or away from its present node. For a promotable\n"
     "clone, it moves the promoted role. No constraint stays behind, also if the command is\n"
-    "interrupted. It refuses a move that the cluster would take back.\n"
+    "interrupted. It refuses a move that the cluster would take back. A guest whose live\n"
+    "migration fails keeps running where it is.\n"
     "\n"
     "Example:\n"
     "  Move a service to another node:\n"
@@ -48,6 +51,28 @@ Result<Application> open_on_cluster(cli::Call& call) {
   return application;
 }
 
+change::ChangeRequest steering(const Application& application, const std::string& resource,
+                               const change::TemporaryLocation& location) {
+  const base::Milliseconds timeout = application.timeout();
+  return {.edit = [=](xml::Element configuration) {
+    Result<void> done = change::set_temporary(timeout, resource, location).edit(configuration);
+    if (done && !location.node.empty())
+      change::block_failed_migrations(configuration, resource, timeout);
+    return done;
+  }};
+}
+
+void abandon_migrations(Application& application, const std::string& resource) {
+  const auto guests = change::abandon_failed_migrations(application, resource);
+  if (!guests) {
+    application.say(cat("The cluster recovers from a failed migration by itself, because ",
+                        guests.error().message));
+  }
+  for (const std::string& id : guests.value_or({}))
+    application.say(cat("The move is abandoned, because the migration of ", id,
+                        " has failed. Before the next one, see systole claims."));
+}
+
 /// Sets the constraints one after the other, and removes the last. True if the cluster did as
 /// predicted.
 Result<bool> steer(Application& application, const std::string& resource,
@@ -56,7 +81,7 @@ Result<bool> steer(Application& application, const std::string& resource,
   change::Guardian guardian;
   for (std::size_t step = 0; step < locations.size(); ++step) {
     const auto done = application.run(
-        {.request = change::set_temporary(application.timeout(), resource, locations[step]),
+        {.request = steering(application, resource, locations[step]),
          .review = review,
          .prepare =
              [&](const Preview& preview) { return guardian.start(application, preview, resource); },
@@ -68,6 +93,7 @@ Result<bool> steer(Application& application, const std::string& resource,
   const Verdict verdict = application.verdict();
   // Without a settled cluster, the guardian removes the constraint later.
   if (verdict == Verdict::kSettled || verdict == Verdict::kDiffers) {
+    if (verdict == Verdict::kDiffers) abandon_migrations(application, resource);
     application.say("Removing the temporary constraint.");
     const auto removed = application.run(
         {.request = change::set_temporary(application.timeout(), resource, std::nullopt),
@@ -115,10 +141,29 @@ bool steers_promotion(const Preview& preview, const std::string& resource) {
          });
 }
 
+/// The target of an abandoned migration keeps its claim until the guest stops. The interlock would
+/// refuse the next migration, and the cluster would then restart the guest instead. Only a person
+/// may release a claim.
+void object_to_claimed_targets(const Preview& preview, const facts::Source& source,
+                               Review& review) {
+  for (const prediction::Step& step : preview.prediction.steps) {
+    if (step.action.kind != policy::view::ActionKind::kMigrate || !source.is_local()) continue;
+    const client::ClaimList list = client::list_claims().value_or({});
+    for (const client::Claim& claim : list.claims) {
+      if (claim.resource != step.configured_id || claim.node != step.action.node) continue;
+      review.objections.push_back(cat(
+          claim.resource, " would restart instead of migrating, because ", claim.node,
+          " still has a claim on it; if it does not run there, first run: systole claims release ",
+          claim.resource, " ", claim.node));
+    }
+  }
+}
+
 Result<void> review_move(Preview& preview, Review& review, const facts::Source& source,
                          const change::Subject& subject, const change::TemporaryLocation& wanted) {
   preview.is_temporary = true;
   preview.warnings.emplace_back("The constraint is removed when the move is complete.");
+  object_to_claimed_targets(preview, source, review);
   const std::string advice = cat(" (see systole explain ", subject.top, ")");
   if (!change::has_arrived(preview.prediction.after, subject, wanted)) {
     review.objections.push_back(cat(

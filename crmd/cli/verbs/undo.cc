@@ -1,6 +1,9 @@
+#include <algorithm>
+
 #include "crmd/change/application.h"
 #include "lib/base/strings.h"
 #include "lib/history/event_text.h"
+#include "lib/model/records.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::undo_command {
@@ -20,6 +23,19 @@ bool is_temporary(const history::ConfigurationChange& change) {
   return change.client == "systole move" || change.client == "systole restart";
 }
 
+/// The agent of a guest records its definition whenever the guest has changed or moved.
+bool is_record_of_guest(const history::ConfigurationChange& change) {
+  const auto names_record = [](std::string_view text) {
+    return text.find("systole-guest-secret-") != text.npos ||
+           text.find("systole-disks-") != text.npos ||
+           text.find(model::kAgentValuesSet) != text.npos;
+  };
+  return change.client == "crm_attribute" &&
+         std::ranges::any_of(change.hunks, [&](const history::DiffHunk& hunk) {
+           return names_record(hunk.path) || std::ranges::any_of(hunk.lines, names_record);
+         });
+}
+
 Result<std::vector<history::Event>> read_changes(const facts::Source& source) {
   const auto opened = source.open_history();
   return opened ? (*opened)->events({.subset = history::Subset::kConfiguration}) : opened.error();
@@ -31,7 +47,8 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
   if (!events) return events.error();
   for (auto event = events->rbegin(); event != events->rend(); ++event) {
     const auto* change = event->as<history::ConfigurationChange>();
-    if (change == nullptr || change->client == "crmd" || change->client == "systole drill")
+    if (change == nullptr || change->client == "crmd" || change->client == "systole drill" ||
+        is_record_of_guest(*change))
       continue;
     if (change->client == call.program()) return std::string();
     if (!is_temporary(*change)) return change->version;

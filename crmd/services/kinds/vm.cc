@@ -39,12 +39,22 @@ void plan_definitions(const EngineTakeover& takeover) {
                   " have different UUIDs; keep one, and rename or undefine the others"));
   }
   for (const EngineSurvey& survey : takeover.surveys) {
-    if (survey.has("defined")) continue;
+    // The cluster may start the guest on any node, and takes that node's definition for the right
+    // one. Once it runs the guest, the agent passes the definition on.
+    const bool differs = survey.values("definition") != source->values("definition");
+    if (survey.has("defined") && (takeover.is_managed || !differs)) continue;
+    work.origins[takeover.member.id].defined.erase(survey.node->name());
     work.announcements.push_back(base::cat(survey.node->name(),
                                            " gets the definition of the guest ", guest, " from ",
                                            source->node->name(), "."));
     work.preparations.push_back(define_guest_step(*source->node, *survey.node, guest));
   }
+  if (takeover.is_managed || !source->has("recorded")) return;
+  // This changes the CIB, and the change is planned again only after this list of steps.
+  work.data_moves.push_back(machines::job_step(
+      base::cat("Removing the definition that an earlier service has left for ", guest, "."),
+      *source->node, agent_job(takeover.member, "forget")));
+  work.data_moves.back().take_back = machines::nothing_to_take_back;
 }
 
 /// Why the guest cannot migrate between these nodes, as a clause; empty if it can.
