@@ -1,3 +1,4 @@
 # Resource agents that are shipped. Those in Pacemaker's folder have the names that configurations give them.
 install(PROGRAMS Dummy checkpoint compose mirror-state nfs vm DESTINATION lib/ocf/resource.d/systole)
+install(DIRECTORY _compose DESTINATION lib/ocf/resource.d/systole FILES_MATCHING PATTERN "*.py" PATTERN __pycache__ EXCLUDE)
 install(PROGRAMS controld o2cb remote DESTINATION lib/ocf/resource.d/pacemaker)

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "crmd/machines/fence_package.h"
+#include "crmd/machines/init_script.h"
 #include "lib/base/strings.h"
 #include "lib/cib/version.h"
 #include "lib/model/execution.h"
@@ -79,7 +80,7 @@ AgentReport find_unit_file(const std::string& unit) {
 AgentReport check_unit(const std::string& unit) {
   const std::string shown =
       output_of({"systemctl", "show", "--property=LoadState,FragmentPath,UnitFileState,ActiveState",
-                 "--property=SourcePath,ExecStart,RootDirectory,RootImage", "--", unit});
+                 "--property=SourcePath,ExecStart,RootDirectory,RootImage,WantedBy", "--", unit});
   if (shown.empty()) return find_unit_file(unit);
   std::map<std::string, std::string> values;
   std::optional<std::string> missing;
@@ -104,7 +105,7 @@ AgentReport check_unit(const std::string& unit) {
   }
   // A link of a generator is "enabled-runtime". UnitSurvey finds out whether that starts the unit.
   return {.program = values["FragmentPath"],
-          .is_enabled = values["UnitFileState"] == "enabled",
+          .is_enabled = is_enabled_unit_or_script(Unit(shown)),
           .is_active = values["ActiveState"] != "inactive" && values["ActiveState"] != "failed"};
 }
 

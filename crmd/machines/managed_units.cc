@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include "crmd/machines/init_script.h"
 #include "crmd/machines/unit_files.h"
 #include "crmd/machines/unit_survey.h"
 #include "lib/base/strings.h"
@@ -56,10 +57,7 @@ Step disable_step(Machine& machine, const std::string& unit) {
     const auto shown = machine.run({{"systemctl", "show", "--", unit}});
     const auto links = shown ? links_of_unit(machine, unit) : shown.error();
     if (!links) return links.error();
-    // The unit of an init script is "generated", and has its links in /etc/rc?.d.
-    const Unit state(*shown);
-    *was_enabled = state.is_enabled() || (state.value("SourcePath").starts_with("/etc/init.d/") &&
-                                          !state.related("WantedBy").empty());
+    *was_enabled = is_enabled_unit_or_script(Unit(*shown));
     if (links->empty()) return machine.execute({{"systemctl", "disable", "--", unit}});
     Job job{{"sh", "-c", kDisableAndKeepLinks, unit}};
     for (const FileInfo& link : *links) job.argv.insert(job.argv.end(), {link.target, link.path});

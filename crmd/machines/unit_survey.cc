@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "crmd/machines/init_script.h"
 #include "crmd/machines/machine.h"
 #include "lib/base/strings.h"
 #include "lib/model/agent_traits.h"
@@ -109,7 +110,7 @@ base::Result<UnitReport> UnitSurvey::report(const std::string& name) {
       found.starters.push_back({trigger, Starter::Kind::kTrigger});
   }
   for (const std::string& parent : unmanaged(unit.related(kPulledInBy))) {
-    const bool is_own_link = unit.is_enabled() && parent.ends_with(".target");
+    const bool is_own_link = is_enabled_unit_or_script(unit) && parent.ends_with(".target");
     if (is_own_link || triggers.contains(parent) || !starts_at_boot(parent)) continue;
     const Unit& other = show(parent);
     const UnitNames parts = other.related("ConsistsOf");

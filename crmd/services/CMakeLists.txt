@@ -15,6 +15,7 @@ systole_library(crmd_services
     node_work.cc
     relations.cc
     renaming.cc
+    restart_review.cc
     service.cc
     service_change.cc
     service_index.cc

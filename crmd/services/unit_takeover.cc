@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/machines/init_script.h"
 #include "crmd/machines/managed_units.h"
 #include "crmd/machines/unit_guards.h"
 #include "lib/base/strings.h"
@@ -54,7 +55,7 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
       // An umbrella that stays active would start the service at the next upgrade of its package.
       add(starter.unit, may_stop(name) && std::ranges::all_of(starter.parts, may_stop));
     }
-    if (stops || report.unit.is_enabled()) add(name, stops);
+    if (stops || machines::is_enabled_unit_or_script(report.unit)) add(name, stops);
     interrupts = interrupts || stops;
   }
   if (!disabled.empty() && work.objections.empty() && !takeover.is_forced) {

@@ -1,12 +1,13 @@
 """Compose projects as services, with Debian's Docker."""
 
 from tests.harness import root as roots
-from tests.package import engines, rack, reader, scenarios
+from tests.harness import systemd_machine as machines
+from tests.package import engines, founding, rack, reader, scenarios
 from tests.package.cluster_commands import FORCED, expect_exit, findings
 from tests.package.engines import ADD, DISK, MOUNT, expect_on, write
 
 PACKAGES = "docker.io docker-compose busybox-static procps"
-SERVER, BYSTANDER = "/busybox httpd", "/busybox sleep 7777"
+SERVER, WORKER, BYSTANDER = "/busybox httpd", "/busybox sleep 8888", "/busybox sleep 7777"
 PROJECT = """\
 services:
   setup:
@@ -26,6 +27,22 @@ services:
     volumes: ["./www:/www:ro"]
     depends_on: {setup: {condition: service_completed_successfully}}
     healthcheck: {test: [CMD, /busybox, test, "!", -e, /dev/sick], interval: 2s, retries: 2}
+"""
+SIDE_SERVICES = """\
+  batch: {image: localhost/app, command: /busybox sh -c "echo >>/runs/log", restart: always, volumes: ["./runs:/runs"]}
+  unstartable: {image: localhost/app, command: /absent, restart: always}
+  optional: {image: localhost/app, command: /busybox sleep 5555, profiles: [extra], stop_grace_period: 1s}
+  sick:
+    image: localhost/app
+    command: /busybox sleep 4444
+    stop_grace_period: 1s
+    healthcheck: {test: [CMD, /absent], interval: 1s, retries: 1}
+  patient:
+    image: localhost/app
+    command: /busybox sleep 3333
+    stop_grace_period: 1s
+    ports: ["8081:80"]
+    healthcheck: {test: [CMD, /busybox, "true"], interval: 5m}
 """
 FILE = "/srv/app/docker-compose.yml"
 UP = "cd /srv/app && docker-compose up -d"
@@ -51,11 +68,11 @@ def without_engine(site: rack.Rack) -> None:
     second = site.nodes[1]
     expect_exit(second, f"{AGENT} monitor", 7)
     expect_exit(second, f"{AGENT.replace('20000', '120000')} start && systemctl stop docker.socket docker && {AGENT} monitor", 0)
-    second.run(f"kill -KILL {engines.processes(second, '/busybox sleep 8888')[0]}")
-    expect_exit(second, f"{AGENT} monitor", 1, "worker", "has ended")
+    second.run(f"kill -KILL {engines.processes(second, SERVER)[0]}")
+    expect_exit(second, f"{AGENT} monitor", 1, "web", "has ended")
     expect_exit(second, f"mv /srv/app /srv/away && {AGENT} monitor", 1, "containers are running")
     expect_exit(second, f"{AGENT} stop", 0)
-    expect_on(site, SERVER)
+    expect_on(site, WORKER)
     expect_exit(second, f"{AGENT} monitor", 7)
     second.run("mv /srv/away /srv/app && systemctl start docker")
 
@@ -106,21 +123,65 @@ def take_over(site: rack.Rack) -> None:
     scenarios.expect(engines.processes(first, SERVER), server, "the process after the repair")
 
 
-def reported_failure(site: rack.Rack) -> None:
-    """The status names a container that has ended."""
-    first = site.nodes[0]
-    first.run(f"docker kill {container('web')}")
-    reader.await_example(first, "containers.md#failure")
-    engines.settle(first)
-    first.run(f"systole cleanup {FORCED}")
+def expect_lone_restart(node: machines.Machine, pattern: str, other: str, fault: str) -> None:
+    """After the fault, the one process is replaced, and the other one runs on."""
+    before, untouched = engines.processes(node, pattern), engines.processes(node, other)
+    node.run(fault)
+    machines.wait_until(lambda: engines.processes(node, pattern) not in ([], before), 180, f"the restart after {fault}")
+    scenarios.expect(engines.processes(node, other), untouched, f"the other process after {fault}")
 
 
 def failures(site: rack.Rack) -> None:
-    """The cluster recovers from each, while the container that has ended well is no failure."""
-    for fault, reason in ((f"docker kill {container('web')}", "has ended with status 137"),
-                          (f"docker rm --force {container('worker')}", "worker is missing"),
-                          (f"docker exec {container('web')} /busybox touch /dev/sick", "is unhealthy")):
-        engines.expect_recovery(site, SERVER, fault, reason)
+    """A container is restarted alone, twice. The third failure of the server is one of the project, and the status names it."""
+    first = site.nodes[0]
+    expect_lone_restart(first, WORKER, SERVER, f"docker rm --force {container('worker')}")
+    expect_lone_restart(first, SERVER, WORKER, f"docker kill {container('web')}")
+    expect_lone_restart(first, SERVER, WORKER, f"docker exec {container('web')} /busybox touch /dev/sick")
+    assert "Failed" not in first.output("crm_mon -1")
+    worker = engines.processes(first, WORKER)
+    first.run(f"docker kill {container('web')}")
+    reader.await_example(first, "containers.md#failure")
+    engines.settle(first)
+    assert engines.processes(first, WORKER) not in ([], worker)
+    first.run(f"systole cleanup {FORCED}")
+
+
+def side_faults(site: rack.Rack) -> None:
+    """No side container disturbs the server, however often it fails. The status reports the lasting fault."""
+    first = site.nodes[0]
+    write(first.root, "/srv/app/.env", "COMPOSE_PROFILES=extra\n")
+    write(first.root, FILE, PROJECT + SIDE_SERVICES)
+    first.run(f"systole restart app {FORCED}", check=False)
+    server = engines.processes(first, SERVER)
+    expect_lone_restart(first, "/busybox sleep 5555", SERVER, f"docker kill {container('optional')}")
+    founding.expect_status(first, "DEGRADED.*(sick|unstartable)")
+    runs = first.root.file("/srv/app/runs/log")
+    machines.wait_until(lambda: len(runs.read_text()) > 4, 180, "the container that ends by design has run five times")
+    scenarios.expect(engines.processes(first, SERVER), server, "the server beside the faulty containers")
+    scenarios.expect(first.output("crm_failcount --resource app-compose --query --quiet"), "0", "the failures")
+
+    write(first.root, FILE, PROJECT + "  typo: [")
+    expect_exit(first, f"systole restart app {FORCED}", 3, "app-compose could not start again")
+    expect_exit(site.nodes[1], f"systole restart app-compose {FORCED}", 3, "could not start again")
+    scenarios.expect(engines.processes(first, SERVER), server, "the server after the refused restarts")
+    write(first.root, "/srv/app/.env", "")
+    write(first.root, FILE, PROJECT)
+    expect_exit(first, f"rm -r /srv/app/runs && systole restart app {FORCED} && systole cleanup {FORCED}", 0)
+    engines.settle(first)
+    assert "DEGRADED" not in first.output("crm_mon -1")
+
+
+def unmanaged(site: rack.Rack) -> None:
+    """The monitor reports the stopped server, but does not start it."""
+    first = site.nodes[0]
+    first.run("crm_resource --resource app --meta --set-parameter is-managed --parameter-value false")
+    first.run(f"docker kill {container('web')}")
+    founding.expect_status(first, "has ended with status 137")
+    expect_on(site, SERVER)
+    first.run("crm_resource --resource app --meta --delete-parameter is-managed")
+    engines.settle(first)
+    first.run(f"systole cleanup {FORCED}")
+    expect_on(site, SERVER, 1)
 
 
 def housekeeping(site: rack.Rack) -> None:
@@ -171,5 +232,6 @@ def set_up(site: rack.Rack) -> None:
 def run_projects(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
-        for part in (set_up, without_engine, objections, take_over, reported_failure, failures, housekeeping, power, on_mount):
+        for part in (set_up, without_engine, objections, take_over, failures, side_faults, unmanaged, housekeeping, power,
+                     on_mount):
             part(site)

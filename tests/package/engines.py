@@ -47,7 +47,7 @@ def fail_at_last_step(site: rack.Rack, node: machines.Machine, agent: str, comma
     """Runs a command during which an agent on one node stops its resource, but then reports a failure."""
     path = f"/usr/lib/ocf/resource.d/systole/{agent}"
     write(node.root, "/root/failing", f'#!/bin/sh\n/root/{agent} "$1" && [ "$1" != stop ]\n')
-    node.run(f"cp {path} /root && chmod +x /root/failing && mount --bind /root/failing {path}")
+    node.run(f"cp -r {path} $(dirname {path})/_compose /root && chmod +x /root/failing && mount --bind /root/failing {path}")
     expect_exit(site.nodes[0], command, 1, "Stopping the")
     node.run(f"umount {path}")
 

@@ -12,6 +12,17 @@ UNIT_RULES = ("enabled-at-boot", "started-by-unit", "mounted-at-boot", "umbrella
 ADDRESS, ROUTER = f"{rack.NETWORK}.100", f"{rack.NETWORK}.1"
 # Longer than a node needs to count as isolated.
 ISOLATION_SECONDS = 25
+INIT_SCRIPT = """#!/bin/sh
+### BEGIN INIT INFO
+# Provides: legacy
+# Default-Start: 2 3 4 5
+# Default-Stop: 0 1 6
+### END INIT INFO
+case $1 in
+start) start-stop-daemon --start --pidfile /run/legacy.pid --make-pidfile --background --exec /bin/sleep -- infinity ;;
+stop) start-stop-daemon --stop --pidfile /run/legacy.pid --oknodo --retry 5 --remove-pidfile ;;
+esac
+"""
 
 
 def write_units(site: rack.Rack, units: dict[str, str]) -> None:
@@ -97,11 +108,47 @@ def fstab(site: rack.Rack) -> None:
     expect_unit_findings(first, "mounted-at-boot:data-mount")
 
 
+def init_script(site: rack.Rack) -> None:
+    """An enabled script is disabled like a unit, and the end of its daemon is a failure."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/etc/init.d/legacy").write_text(INIT_SCRIPT)
+        node.run("chmod +x /etc/init.d/legacy && update-rc.d legacy defaults && systemctl daemon-reload")
+    first.run("systemctl start legacy")
+    expect_exit(first, f"systole service add legacy --unit legacy --prefer node1 {FORCED}", 0)
+    for node in site.nodes:
+        expect_exit(node, "systemctl is-enabled legacy", 1, "disabled")
+    first.run(f"systole set legacy monitor.interval=2s {FORCED} && kill -KILL $(cat /run/legacy.pid)")
+    founding.expect_status(first, "all its processes have ended")
+    first.run("crm_resource --wait --timeout 60s && grep --quiet sleep /proc/$(cat /run/legacy.pid)/cmdline")
+    expect_exit(first, "systemctl enable legacy && systole check || true", 0, "legacy.service")
+    first.run(f"systemctl disable legacy && systole service remove legacy {FORCED}")
+
+
+def worker(site: rack.Rack) -> None:
+    """systemd restarts a unit that ends by design, and the member after it runs on. A crash is still the cluster's matter."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/etc/systemd/system/batch.service").write_text(
+            "[Service]\nRestart=always\nExecStart=/bin/sh -c 'echo >>/run/batches; until rm /run/done; do sleep 0.2; done'\n")
+        node.root.file("/etc/systemd/system/later.service").write_text("[Service]\nExecStart=/bin/sleep infinity\n")
+    expect_exit(first, f"systole service add batch --unit batch --unit later --prefer node1 {FORCED}", 0)
+    later = first.main_pid("later")
+    for runs in range(2, 6):
+        first.run("sleep 3 && touch /run/done")
+        machines.wait_until(lambda wanted=runs: first.output("wc -l </run/batches") == str(wanted), 60, "the next run")
+    first.run("crm_resource --wait --timeout 60s")
+    scenarios.expect(first.main_pid("later"), later, "the process of the later member")
+    assert "Failed" not in first.output("crm_mon -1")
+    first.run("systemctl kill --signal=KILL batch")
+    founding.expect_status(first, "the unit is failed")
+
+
 def shipped_units(lab: scenarios.Lab) -> None:
     """Only the cluster starts the members of a service."""
     with rack.new_rack(lab, 2, "postgresql e2fsprogs") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (umbrella, triggers, fstab):
+        for part in (umbrella, triggers, fstab, init_script, worker):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
 

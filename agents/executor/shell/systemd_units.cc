@@ -89,6 +89,7 @@ void SystemdUnits::run(const Agent& agent, const Operation& operation, Done done
   Task& task = tasks_[id];
   task.unit = ocf::unit_name(agent.type);
   task.action = operation.action;
+  if (task.action == "start" || task.action == "stop") daemons_.erase(task.unit);
   task.is_probe = operation.action != "start" && !operation.recurring();
   for (const auto& [name, value] : operation.parameters) {
     if (name == "CRM_meta_op_target_rc")
@@ -181,11 +182,18 @@ void SystemdUnits::look_at_unit(TaskId id) {
   }
 }
 
+void SystemdUnits::start(TaskId id) {
+  if (!tasks_.at(id).unit.ends_with(ocf::kServiceSuffix)) return take_control(id, "");
+  ask_property(id, kServiceInterface, "Restart",
+               [this, id](const std::string& restart) { take_control(id, restart); });
+}
+
 /// systemd forgets a stopped unit that nothing refers to, and reads its files again at the next
 /// question. Only a unit that it has kept needs a reload, which takes long on a busy machine.
-void SystemdUnits::start(TaskId id) {
+void SystemdUnits::take_control(TaskId id, const std::string& own_restart) {
   files_.permit(tasks_.at(id).unit);
-  if (const base::Result<void> written = files_.write_drop_in(tasks_.at(id).unit); !written) {
+  if (const base::Result<void> written = files_.write_drop_in(tasks_.at(id).unit, own_restart);
+      !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
   ask_property(id, kUnitInterface, "Description", [this, id](const std::string& description) {
@@ -360,10 +368,27 @@ void SystemdUnits::monitor(TaskId id) {
     } else if (result->code == ExitCode::kOk) {
       const Task& task = tasks_.at(id);
       active_units_[task.path].insert(task.unit);
-      adopt(id);
+      confirm_daemon(id);
     } else {
       confirm_inactive(id, state, *result);
     }
+  });
+}
+
+/// The unit of an init script stays active after its daemon has died, because it has
+/// RemainAfterExit=yes. A script that starts no daemon is in the same state from the beginning.
+void SystemdUnits::confirm_daemon(TaskId id) {
+  if (!tasks_.at(id).unit.ends_with(ocf::kServiceSuffix)) return adopt(id);
+  const auto with_sub_state = [this, id](const std::string& state) {
+    const std::string& unit = tasks_.at(id).unit;
+    if (state == "running") daemons_.insert(unit);
+    if (state != "exited" || !daemons_.contains(unit)) return adopt(id);
+    finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
+                       "the unit is active, but all its processes have ended"));
+  };
+  ask_property(id, kServiceInterface, "Type", [this, id, with_sub_state](const std::string& type) {
+    if (type != "forking") return adopt(id);
+    ask_property(id, kUnitInterface, "SubState", with_sub_state);
   });
 }
 

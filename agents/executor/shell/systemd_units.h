@@ -38,8 +38,8 @@ struct SystemdSettings {
 };
 
 /// Units of systemd as resources, over D-Bus. While the cluster runs a unit, systemd does not
-/// restart it by itself, and stops it at shutdown only after the cluster manager: a drop-in says
-/// so. An operation ends with a look at the unit after its job, or at its timeout. A service
+/// restart it after a failure, and stops it at shutdown only after the cluster manager: a drop-in
+/// says so. An operation ends with a look at the unit after its job, or at its timeout. A service
 /// whose processes still run has not stopped, whatever its state is.
 class SystemdUnits final : public UnitManager {
  public:
@@ -73,6 +73,7 @@ class SystemdUnits final : public UnitManager {
   void time_out(TaskId id);
   void look_at_unit(TaskId id);
   void start(TaskId id);
+  void take_control(TaskId id, const std::string& own_restart);
   void run_start_job(TaskId id);
   void reload(TaskId id, const std::function<void()>& next);
   void begin_again(TaskId id);
@@ -89,6 +90,7 @@ class SystemdUnits final : public UnitManager {
   void find_survivor(TaskId id, const std::string& active_state,
                      const std::function<void(std::uint32_t)>& next);
   void monitor(TaskId id);
+  void confirm_daemon(TaskId id);
   void confirm_inactive(TaskId id, const std::string& state, const AgentResult& stopped);
   void state_changed(sd_bus_message* message);
   void report_if_down(const std::string& path, sd_bus_message* message);
@@ -122,6 +124,8 @@ class SystemdUnits final : public UnitManager {
   /// The units that a monitor found active and that have not been reported as down since, by their
   /// object path. A unit with aliases has several names.
   std::map<std::string, std::set<std::string>> active_units_;
+  /// The services of the type forking that a monitor has seen with a process since their start.
+  std::set<std::string> daemons_;
   std::unique_ptr<BusConnection> bus_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

@@ -39,12 +39,18 @@ void UnitFiles::permit(const std::string& unit) const {
   }
 }
 
-base::Result<void> UnitFiles::write_drop_in(const std::string& unit) const {
+base::Result<void> UnitFiles::write_drop_in(const std::string& unit,
+                                            std::string_view own_restart) const {
+  // A worker that ends by design has not failed. The cluster would restart the members after it
+  // too, and would soon move the service.
+  const bool repeats = own_restart == "always" || own_restart == "on-success";
+  const std::string restart =
+      base::cat("\n[Service]\nRestart=", repeats ? "on-success" : "no", "\n");
   const fs::path path = folder_of_unit(drop_in_folder_, unit) / model::kStartDropIn;
   const std::string text =
       base::cat("[Unit]\nDescription=", kControlled, unit.substr(0, unit.rfind('.')),
                 "\nBefore=pacemaker.service pacemaker_remote.service\n",
-                unit.ends_with(ocf::kServiceSuffix) ? "\n[Service]\nRestart=no\n" : "");
+                unit.ends_with(ocf::kServiceSuffix) ? restart : "");
   if (write_readable(path, text)) return {};
   return {base::Errc::kIo, base::cat("cannot write ", path.string())};
 }

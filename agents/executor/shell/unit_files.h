@@ -21,7 +21,8 @@ class UnitFiles {
       : drop_in_folder_(std::move(drop_in_folder)), permit_folders_(std::move(permit_folders)) {}
 
   void permit(const std::string& unit) const;
-  base::Result<void> write_drop_in(const std::string& unit) const;
+  /// `own_restart` is the setting Restart= of a service.
+  base::Result<void> write_drop_in(const std::string& unit, std::string_view own_restart) const;
   /// Whether the cluster has started the unit here, and has not stopped it since.
   bool has_drop_in(const std::string& unit) const;
 

@@ -6,5 +6,5 @@ systole_library(crmd_cli_verbs
     running.cc
     switches.cc
     undo.cc
-  DEPS crmd_change
+  DEPS crmd_change crmd_services
 )

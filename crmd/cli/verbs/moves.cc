@@ -6,6 +6,7 @@
 #include "crmd/change/failed_migrations.h"
 #include "crmd/change/subject.h"
 #include "crmd/cli/verbs/running.h"
+#include "crmd/services/restart_review.h"
 #include "lib/base/strings.h"
 #include "lib/client/claims_client.h"
 
@@ -34,7 +35,8 @@ constexpr std::string_view kMoveHelp =
 
 constexpr std::string_view kRestartHelp =
     "Stops a resource and what depends on it, and starts them again. They are started also if the\n"
-    "command is interrupted.\n"
+    "command is interrupted. It first reads the file of a Compose project, and objects to an "
+    "error.\n"
     "\n"
     "Example:\n"
     "  Restart a service without a question:\n"
@@ -246,6 +248,7 @@ Result<int> run_restart(cli::Call& call) {
     if (preview.prediction.steps.empty()) {
       found.objections.push_back(cat("the cluster would not stop ", id));
     }
+    services::review_files_before_restart(call, source, preview, found);
     const auto afterwards = change::predict_removal(preview, source);
     if (!afterwards) return afterwards.error();
     change::add_restart_downtimes(preview, source);

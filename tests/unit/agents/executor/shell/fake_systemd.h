@@ -27,6 +27,8 @@ class FakeSystemd {
     std::uint32_t main_process = 0;
     std::uint32_t remaining_process = 0;  ///< 0 for none
     std::uint32_t foreign_job = 0;        ///< 0 for none
+    std::string sub_state = "running";
+    std::string restart = "no";
   };
 
   explicit FakeSystemd(daemon::EventLoop& loop) {
@@ -174,11 +176,11 @@ class FakeSystemd {
     if (std::string_view(property) == "Job") {
       return sd_bus_reply_method_return(message, "v", "(uo)", unit.foreign_job, "/");
     }
-    const std::map<std::string, std::string> values = {{"LoadState", unit.load_state},
-                                                       {"ActiveState", unit.active_state},
-                                                       {"Description", unit.description},
-                                                       {"Type", unit.type},
-                                                       {"KillMode", unit.kill_mode}};
+    const std::map<std::string, std::string> values = {
+        {"LoadState", unit.load_state},    {"ActiveState", unit.active_state},
+        {"Description", unit.description}, {"Type", unit.type},
+        {"SubState", unit.sub_state},      {"Restart", unit.restart},
+        {"KillMode", unit.kill_mode}};
     return sd_bus_reply_method_return(message, "v", "s", values.at(property).c_str());
   }
 

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "lib/process/file.h"
 #include "tests/unit/agents/executor/shell/fake_systemd.h"
 
 namespace systole::executor {
@@ -64,6 +65,31 @@ TEST_F(SystemdUnitsTest, StartEndsWithItsJob_AndSystemdNoLongerRestartsTheUnit) 
               ElementsAre("Subscribe", "LoadUnit web.service", "Reload", "StartUnit web.service"));
   EXPECT_TRUE(std::filesystem::exists(drop_in()));
   EXPECT_EQ(run("monitor").code, ExitCode::kOk);
+}
+
+TEST_F(SystemdUnitsTest, SystemdStillRestartsAWorkerThatEndsByDesign_ButNoFailedOne) {
+  for (const std::string own : {"always", "on-success", "on-failure", "no"}) {
+    systemd_.units["web.service"] = {.restart = own};
+    EXPECT_EQ(run("start").code, ExitCode::kOk);
+    const bool repeats = own == "always" || own == "on-success";
+    EXPECT_THAT(process::read_file(drop_in()).value_or(""),
+                HasSubstr(repeats ? "Restart=on-success\n" : "Restart=no\n"));
+  }
+}
+
+TEST_F(SystemdUnitsTest, AnActiveUnitFails_WhenTheDaemonThatItHadHasEnded) {
+  const auto monitored = [this](const std::string& type, const std::string& sub_state) {
+    systemd_.units["web.service"] = {
+        .active_state = "active", .type = type, .sub_state = sub_state};
+    return run("monitor").code;
+  };
+  EXPECT_EQ(monitored("simple", "running"), ExitCode::kOk);
+  EXPECT_EQ(monitored("simple", "exited"), ExitCode::kOk);
+  EXPECT_EQ(monitored("forking", "exited"), ExitCode::kOk);
+  EXPECT_EQ(monitored("forking", "running"), ExitCode::kOk);
+  EXPECT_EQ(monitored("forking", "exited"), ExitCode::kGenericError);
+  EXPECT_EQ(run("stop").code, ExitCode::kOk);
+  EXPECT_EQ(monitored("forking", "exited"), ExitCode::kOk);
 }
 
 TEST_F(SystemdUnitsTest, StartNeedsNoReload_WhenSystemdHasReadTheDropIn) {
