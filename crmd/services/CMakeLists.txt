@@ -13,6 +13,7 @@ systole_library(crmd_services
     metadata_cache.cc
     needed_files.cc
     node_work.cc
+    project_volumes.cc
     relations.cc
     renaming.cc
     restart_review.cc

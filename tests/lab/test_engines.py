@@ -10,11 +10,12 @@ PROJECT = """\
 services:
   app:
     image: localhost/app
-    command: /busybox sh -c "echo started >>/data/log; /busybox sync; exec /busybox sleep 9999"
+    command: /busybox sh -c "echo started >>/rows/log; /busybox cp /rows/log /data; /busybox sync; exec /busybox sleep 9999"
     restart: unless-stopped
     stop_grace_period: 1s
     network_mode: none
-    volumes: ["./data:/data"]
+    volumes: ["./data:/data", "rows:/rows"]
+volumes: {rows: {}}
 """
 FIRST = f"--prefer node1 {YES}"
 DOCKER_SETTINGS = '{"iptables": false, "bridge": "none", "storage-driver": "vfs"}'
@@ -55,7 +56,7 @@ class EnginesOnMirrors(ServiceTest):
         self.assertEqual(self.hosts(pattern), [first])
 
     def test_compose_project(self) -> None:
-        """The project's file moves to the mirror with its data."""
+        """The project's file moves to the mirror with its data, and so does the volume in which it counts."""
         for node in self.lab.nodes:
             node.run(f"echo '{DOCKER_SETTINGS}' >/etc/docker/daemon.json; systemctl reset-failed; systemctl restart docker || "
                      "{ journalctl -n 20 -u docker -u containerd; false; }", timeout=SECONDS)

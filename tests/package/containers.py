@@ -44,6 +44,26 @@ SIDE_SERVICES = """\
     ports: ["8081:80"]
     healthcheck: {test: [CMD, /busybox, "true"], interval: 5m}
 """
+WITH_VOLUMES = """\
+services:
+  db:
+    image: localhost/db
+    command: /busybox sleep 2222
+    stop_grace_period: 1s
+    environment: {WORD: "${WORD:-usual}", PRICE: "$$5"}
+    volumes: [rows:/rows, /anonymous, "${FILES:-./files}:/files"]
+    healthcheck: {test: [CMD, /busybox, "true"], interval: 2s}
+  front:
+    image: localhost/app
+    command: /busybox sleep 1111
+    stop_grace_period: 1s
+    depends_on: {db: {condition: service_healthy}}
+  debug: {image: localhost/app, command: /busybox sleep 1234, stop_grace_period: 1s, profiles: [debug]}
+volumes:
+  rows: {}
+"""
+WIKI, DATABASE = "/srv/data/wiki/compose.yml", "/busybox sleep 2222"
+PATHS = ("/rows/log", "/anonymous/log", "/declared/log")
 FILE = "/srv/app/docker-compose.yml"
 UP = "cd /srv/app && docker-compose up -d"
 AGENT = f"OCF_RESKEY_file={FILE} OCF_RESKEY_CRM_meta_timeout=20000 /usr/lib/ocf/resource.d/systole/compose"
@@ -221,6 +241,74 @@ def on_mount(site: rack.Rack) -> None:
     scenarios.expect(findings(first), {"single-link:"}, "the findings")
 
 
+def stored(node: machines.Machine, service: str, path: str) -> str:
+    """A file in a container."""
+    return node.output(f"docker exec {container(service)} /busybox cat {path}")
+
+
+def store(node: machines.Machine, service: str, path: str, text: str) -> None:
+    """Adds a line to a file in a container."""
+    node.run(f"docker exec {container(service)} /busybox sh -c 'echo {text} >>{path}'")
+
+
+def different_containers(site: rack.Rack) -> None:
+    """The project was started with options that the cluster would not repeat."""
+    first = site.nodes[0]
+    expect_exit(first, f"systole service remove shop {FORCED} && mount --bind {DISK} /srv/data", 0)
+    for node in site.nodes:
+        node.run("tar -C /bin -c busybox | docker import --change 'VOLUME /declared' - localhost/db")
+    write(first.root, f"{DISK}/wiki/compose.yml", WITH_VOLUMES)
+    write(first.root, "/root/other.env", "FILES=./other\nWORD=other\n")
+    compose = "cd /srv/data/wiki && docker-compose"
+    first.run(f"{compose} --env-file /root/other.env --profile debug up -d")
+    expect_exit(first, f"{ADD} wiki {MOUNT} --compose {WIKI}", 3, "/srv/data/wiki/other at /files", "another value for WORD",
+                "COMPOSE_PROFILES")
+    first.run(f"{compose} --profile debug down --volumes")
+
+
+def volumes(site: rack.Rack) -> None:
+    """Named and anonymous volumes follow the project with their data, also if its first start is on the other node."""
+    first, second = site.nodes
+    first.run("cd /srv/data/wiki && docker-compose up -d")
+    for path in PATHS:
+        store(first, "db", path, "old")
+    expect_exit(first, f"{ADD} wiki {MOUNT} --compose {WIKI} --prefer node2", 0, "wiki_rows", "/declared in")
+    expect_exit(first, f"systole service change wiki --prefer none {FORCED}", 0)
+    for path in PATHS:
+        store(second, "db", path, "new")
+    # An update adds a volume, and the user's own commands see the same data as the cluster.
+    updated = WITH_VOLUMES.replace("rows:/rows", "rows:/rows, later:/later") + "  later: {}\n"
+    write(second.root, f"{DISK}/wiki/compose.yml", updated)
+    expect_exit(second, f"systole restart wiki-compose {FORCED}", 0)
+    store(second, "db", "/later/log", "new")
+    second.run("systole maintenance on wiki --yes && cd /srv/data/wiki && docker-compose up -d --force-recreate")
+    rows = second.output("docker run --rm -v wiki_rows:/rows localhost/app /busybox cat /rows/log")
+    scenarios.expect(rows, "old\nnew", "the volume in another container")
+    expect_exit(second, f"systole maintenance off wiki {FORCED} && systole move wiki node1 {FORCED}", 0)
+    second.run("docker system prune --force --volumes")
+    engines.cut_power(site, DATABASE, BYSTANDER, f"docker exec {container('db')} /busybox sh -c 'echo last >>/rows/log'")
+    scenarios.expect([stored(second, "db", path) for path in (*PATHS, "/later/log")],
+                     ["old\nnew\nlast", "old\nnew", "old\nnew", "new"], "the files in the volumes")
+
+
+def volumes_of_release_5(site: rack.Rack) -> None:
+    """A project without the parameter keeps its volumes on the node. Its first start with the parameter moves their data."""
+    second = site.nodes[1]
+    write(second.root, "/srv/early/compose.yml", """services:
+  early: {image: localhost/db, command: /busybox sleep 99999, stop_grace_period: 1s, network_mode: none, volumes: ["rows:/rows"]}
+volumes: {rows: {}}\n""")
+    agent = AGENT.replace("20000", "300000").replace(FILE, "/srv/early/compose.yml")
+    expect_exit(second, f"{agent} start && test ! -L /var/lib/docker/volumes/early_rows/_data", 0)
+    paths = ("/rows/log", "/declared/log")
+    for path in paths:
+        store(second, "early", path, "local")
+    expect_exit(second, f"{agent} stop && OCF_RESKEY_volumes=/srv/store {agent} start", 0)
+    for path in paths:
+        store(second, "early", path, "moved")
+    scenarios.expect(second.output("cat /srv/store/*/log").split(), ["local", "moved"] * 2, "the files in the store")
+    expect_exit(second, f"{agent} stop && cat /var/lib/docker/volumes/early_rows/_data.before-mirror/log", 0, "local")
+
+
 def set_up(site: rack.Rack) -> None:
     """An image on each node, and a container that is not the cluster's."""
     for node in site.nodes:
@@ -233,5 +321,5 @@ def run_projects(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
         for part in (set_up, without_engine, objections, take_over, failures, side_faults, unmanaged, housekeeping, power,
-                     on_mount):
+                     on_mount, different_containers, volumes, volumes_of_release_5):
             part(site)

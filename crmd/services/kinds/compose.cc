@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "crmd/services/engine.h"
+#include "crmd/services/project_volumes.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
@@ -22,13 +23,42 @@ void review_project_file(const EngineTakeover& takeover) {
   }
 }
 
+void review_volumes(const EngineTakeover& takeover) {
+  Work& work = takeover.work;
+  const std::string file = takeover.member.identity();
+  for (const std::string& volume : values_on_any(takeover.surveys, "external-volume")) {
+    work.objections.insert(base::cat("the external volume ", volume, " of ", file,
+                                     " would not follow a failover; let the project own it"));
+  }
+  const std::string store = takeover.member.parameter(kVolumesParameter);
+  if (!store.empty()) {
+    if (!takeover.is_in_mounts(store) && !is_on_shared_storage(takeover.surveys, store))
+      work.objections.insert(base::cat(store, " is not on the service's --mirror or --mount"));
+    for (const EngineSurvey& survey : takeover.surveys) {
+      if (survey.has("stores-volumes")) continue;
+      work.objections.insert(base::cat(survey.node->name(), " has an earlier release, and would ",
+                                       "not find the volumes of ", file, "; upgrade it first"));
+    }
+    return;
+  }
+  for (const std::string& volume : values_on_any(takeover.surveys, "volume")) {
+    work.objections.insert(
+        base::cat("the volume ", volume, " of ", file,
+                  " would not follow a failover; give the service a --mirror or a --mount"));
+  }
+  for (const std::string& place : values_on_any(takeover.surveys, "anonymous"))
+    work.warnings.insert(
+        base::cat("The anonymous volume at ", place, " does not follow a failover."));
+}
+
 class ComposeKind final : public EngineKind {
  public:
   std::vector<Word> words() const override { return {kCompose}; }
   std::string_view help() const override {
     return "--compose stops the project on all nodes, and removes its containers' restart "
            "policies.\n"
-           "The file must be on every node, or on the service's mirror or mount.\n";
+           "The file must be on every node, or on the service's mirror or mount. The volumes\n"
+           "move there with their data.\n";
   }
   bool runs(const ocf::AgentName& agent) const override { return agent == own_agent("compose"); }
 
@@ -50,6 +80,12 @@ class ComposeKind final : public EngineKind {
       wishes.push_back(
           {"compose", own_agent("compose"), Rank::kOfProgram, {{"file", file.string()}}});
     }
+    return {};
+  }
+
+  /// An existing project keeps its volumes where they are, because the change would restart it.
+  base::Result<void> complete(const Completion& completion, Member& member) const override {
+    if (member.is_new) plan_project_volumes(completion, member);
     return {};
   }
 
@@ -86,15 +122,7 @@ class ComposeKind final : public EngineKind {
 
   void examine(const EngineTakeover& takeover) const override {
     review_project_file(takeover);
-    for (const std::string& volume : values_on_any(takeover.surveys, "volume")) {
-      takeover.work.objections.insert(base::cat(
-          "the volume ", volume, " of ", takeover.member.identity(),
-          " would not follow a failover; replace it with a directory on a --mirror or a --mount"));
-    }
-    for (const std::string& place : values_on_any(takeover.surveys, "anonymous")) {
-      takeover.work.warnings.insert(
-          base::cat("The anonymous volume at ", place, " does not follow a failover."));
-    }
+    review_volumes(takeover);
   }
 };
 

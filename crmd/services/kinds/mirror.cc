@@ -128,6 +128,8 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
                         "; first remove that, and copy its data to the directory")};
     mount.parameters.insert(
         {{"device", mirrors::device_in(setup->text)}, {"fstype", setup->request.type}});
+    if (setup->stage == mirrors::MirrorSetup::Stage::kEmpty)
+      mount.notes["filled-from"] = setup->sides[0].node->name();
   }
   for (const std::string& link : setup->outward_links)
     work.objections.insert(

@@ -1,0 +1,144 @@
+"""Keeps the data of the project's volumes in the store, a directory on the service's disk.
+
+The directory of each volume in Docker's data-root becomes a link into the store. An override file with bind mounts would work
+only for the agent, and the user's own "docker compose up" would return to the outdated volumes of the node."""
+
+import dataclasses
+import itertools
+import json
+import os
+import re
+import shutil
+import urllib.parse
+from collections.abc import Collection
+from pathlib import Path
+
+from _compose.containers import Container, Failure, run, seconds_left
+
+PARAMETER = os.environ.get("OCF_RESKEY_volumes", "")
+STORE = Path(PARAMETER)
+# The project has run on the store, so a node's own volume never replaces what is there.
+IN_USE = ".in-use-1"
+DRAFTS = STORE / ".unfinished-1"
+
+
+@dataclasses.dataclass
+class Volume:
+    """A volume in Docker's data-root."""
+
+    title: str
+    key: str  # its name in the store, which is the same on all nodes
+    path: Path
+
+    def is_stored(self) -> bool:
+        """Whether the store has its data."""
+        return (STORE / self.key).is_dir()
+
+    def has_local_data(self) -> bool:
+        """Whether it has data that are in no store."""
+        return self.path.is_dir() and not (self.path.resolve().parent / IN_USE).exists() and any(self.path.iterdir())
+
+
+def is_anonymous(name: str) -> bool:
+    """Docker gives such a volume a random name."""
+    return bool(re.fullmatch("[0-9a-f]{64}", name))
+
+
+def find_volumes(containers: list[Container], declared: Collection[str]) -> list[Volume]:
+    """The anonymous volumes of the containers, and the existing ones among `declared`.
+
+    A volume with a driver or options of its own, or with a mount on it, keeps its data elsewhere already."""
+    existing = run("docker", "volume", "ls", "--quiet").split() if declared else []
+    names = {name: (name, name) for name in existing if name in declared}
+    for each in sorted(containers, key=lambda container: container.name):
+        for mount in each.mounts:
+            if is_anonymous(mount.get("Name", "")) and each.label("oneoff") != "True":
+                place = [each.label("project"), each.label("service"), each.label("container-number"), mount["Destination"]]
+                names.setdefault(mount["Name"], (f"{mount['Destination']} in {each.name}",
+                                                 urllib.parse.quote("+".join(place), safe="+")))
+    shown = json.loads(run("docker", "volume", "inspect", *names)) if names else []
+    return [Volume(*names[each["Name"]], Path(each["Mountpoint"])) for each in shown
+            if each["Driver"] == "local" and not each.get("Options") and not os.path.ismount(each["Mountpoint"])]
+
+
+def copy_to_store(volume: Volume, *options: str) -> None:
+    """The copy gets its name only when it is complete and on the disk."""
+    draft = DRAFTS / volume.key
+    shutil.rmtree(draft, ignore_errors=True)
+    if volume.path.is_dir():
+        run("cp", "--archive", *options, "--no-target-directory", "--", str(volume.path.resolve()), str(draft),
+            seconds=seconds_left(0.05))
+    else:
+        draft.mkdir()
+    run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
+    draft.rename(STORE / volume.key)
+
+
+def prepare_store() -> None:
+    """Only root may enter it, as with Docker's own directory."""
+    STORE.mkdir(mode=0o700, parents=True, exist_ok=True)
+    DRAFTS.mkdir(exist_ok=True)
+
+
+def claim(volume: Volume) -> None:
+    """If the copy fails, the next node must not put its own empty volume in the place of this one."""
+    note, node = DRAFTS / f"{volume.key} from", os.uname().nodename
+    if note.exists() and (other := note.read_text(encoding="utf-8")) != node:
+        raise Failure(f"{other} has not finished copying the volume {volume.title}; start the service there, or delete "
+                      f"{DRAFTS} to do without its data")
+    note.write_text(node, encoding="utf-8")
+
+
+def link(volume: Volume) -> None:
+    """The node keeps what it had, beside the link."""
+    target = STORE / volume.key
+    if volume.path.is_symlink():
+        if Path(os.readlink(volume.path)) == target:
+            return
+        volume.path.unlink()
+    elif volume.path.exists():
+        endings = itertools.chain([""], (f"-{number}" for number in itertools.count(2)))
+        names = (volume.path.with_name(f"{volume.path.name}.before-mirror{ending}") for ending in endings)
+        volume.path.rename(next(name for name in names if not name.exists()))
+    volume.path.symlink_to(target)
+
+
+def move_to_store(containers: list[Container], declared: Collection[str]) -> None:
+    """Makes the volumes use the store, after their containers were created. A volume that it lacks brings its data along."""
+    busy = {mount.get("Source") for each in containers if each.is_running for mount in each.mounts}
+    volumes = [each for each in find_volumes(containers, declared) if str(each.path) not in busy]
+    if not volumes:
+        return
+    prepare_store()
+    if new := [each for each in volumes if not each.is_stored()]:
+        for each in new:
+            claim(each)
+        for each in new:
+            copy_to_store(each)
+            (DRAFTS / f"{each.key} from").unlink()
+    if new or not (STORE / IN_USE).exists():
+        (STORE / IN_USE).touch()
+        run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
+    for each in volumes:
+        link(each)
+
+
+def discard() -> None:
+    """Deletes the copies of collect(), unless the project has run on them."""
+    if DRAFTS.is_dir() and not (STORE / IN_USE).exists():
+        shutil.rmtree(STORE)
+
+
+def collect(containers: list[Container], declared: Collection[str]) -> None:
+    """Copies the volumes of a stopped project, whose first start may be on another node. They stay as they are."""
+    # The project may have run again since an interrupted command.
+    discard()
+    prepare_store()
+    for each in find_volumes(containers, declared):
+        if each.is_stored() or not each.has_local_data():
+            continue
+        try:
+            # The directory of a new mirror is still on the node's own disk, which need not have room for a copy.
+            copy_to_store(each, "--link")
+        except Failure:
+            copy_to_store(each)
