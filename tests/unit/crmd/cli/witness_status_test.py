@@ -171,7 +171,8 @@ class Check(WithWitness):
     def test_warns_of_one_switch_for_corosync_and_the_witness(self):
         """what-if counts its failure as an outage."""
         text = cib(f"{WELL} shared-link=eth1", WELL)
-        self.assertIn("eth1", self.findings(text)["witness-shares-switch"])
+        self.assertIn("witness-shares-switch", self.findings(text))
+        self.assertIn("interface eth1", self.systole("check"))
         self.assertRegex(self.systole("what-if --failures partition", text), "switch behind eth1 has failed.* BLOCKED")
 
 

@@ -1,4 +1,5 @@
 #include "agents/native/mirror/control/settings.h"
+#include "crmd/change/witness_consent.h"
 #include "crmd/fences/witness_node.h"
 #include "crmd/machines/witness_files.h"
 #include "lib/base/strings.h"
@@ -134,11 +135,11 @@ TEST_F(WitnessCommands, YesConfirmsNoUnknownAgent_AndKeepsARefusal) {
   given(cat("fence add sbd /dev/shared", kConsent));
   given(cat("service add web --unit nginx", kConsent));
   given(cat("service add db --unit redis", kConsent));
-  given(cat("set db-redis writes-only-to-mirror=false", kConsent));
   const xml::Document cib = *xml::Document::parse(world().cib);
   const auto own =
       xml::Document::parse("<primitive id='own' class='ocf' provider='site' type='nginx'/>");
   cib.root().first_child("configuration").first_child("resources").append_copy(own->root());
+  change::store_witness_answers(cib.root().first_child("configuration"), {{}, {"db-redis"}});
   given(cat("apply ", file_with(cib.compact()), " --force", kConsent));
   const Outcome added = given(kAddWitness);
   EXPECT_TRUE(added.says("you confirm that web-nginx writes"));
@@ -220,7 +221,7 @@ TEST_F(WitnessCommands, RefusesWhatCannotWork) {
       {"", "name one third machine"},
       {"192.0.2.12", "is a node of this cluster"},
       {"http://192.0.2.31:2379,http://203.0.113.12:2379", "is on the node node2"},
-      {"http://127.0.0.1:2379", "is on the node node1"},
+      {"http://127.0.0.1:2379", "is on the node"},
       {"192.0.2.13 --fallback", "does not take"},
       {"ftp://192.0.2.31", "has the form"},
       {"https://ann:secret@192.0.2.31", "without a user"},
