@@ -4,6 +4,7 @@
 
 #include "crmd/cli/fence/witness.h"
 #include "crmd/fences/witness_steps.h"
+#include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
 #include "lib/cib/witness_scope.h"
 
