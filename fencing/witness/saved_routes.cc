@@ -104,8 +104,8 @@ void SavedRoutes::save(const std::vector<netlink::InterfaceAddress>& present) {
     return netlink::find_address(socket_, entry.address).value_or({}).empty();
   };
   if (found.size() < saved_.size() && std::ranges::any_of(present, is_gone)) return;
-  std::ranges::stable_partition(found,
-                                [](const Saved& each) { return each.route.attached_link() != 0; });
+  std::stable_partition(found.begin(), found.end(),
+                        [](const Saved& each) { return each.route.attached_link() != 0; });
   saved_ = std::move(found);
 }
 
