@@ -1,3 +1,4 @@
+#include "lib/base/strings.h"
 #include "tests/unit/fencing/witness/guards.h"
 
 namespace systole::witness {
@@ -217,8 +218,8 @@ struct BesideOldGuard : Guards {
     for (int i = 0; i < 20; ++i) {
       pass(kGuardTick);
       const std::string question = parse_peer_message(last_text)->lease.question;
-      step(a, *parse_peer_message("1 name=b weight=0 armed confirms answers=" + question + " " +
-                                  words));
+      step(a, *parse_peer_message(
+                  base::cat("1 name=b weight=0 armed confirms answers=", question, " ", words)));
     }
   }
 
