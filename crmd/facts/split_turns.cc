@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/model/survivor.h"
 
 namespace systole::crmd::facts {
 
@@ -21,7 +22,8 @@ std::vector<fencing::Contender> contenders_in(const policy::view::View& view) {
     }
     for (const std::string& name : resource.nodes) {
       const auto node = std::ranges::find(nodes, name, &fencing::Contender::name);
-      if (node != nodes.end()) node->weight += resource.role == policy::Role::kPromoted ? 2 : 1;
+      if (node != nodes.end())
+        node->weight += model::weight_of_resource(resource.role == policy::Role::kPromoted);
     }
   }
   return nodes;

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "lib/base/strings.h"
+#include "lib/model/survivor.h"
 
 namespace systole::fencing {
 
@@ -15,8 +16,9 @@ int first_turn(Standing standing, bool has_lower_id) {
 }
 
 std::string preferred_survivor(const std::vector<Contender>& nodes) {
-  const auto best = std::ranges::min_element(nodes, {}, [](const Contender& node) {
-    return std::tuple(node.is_drained, -node.weight, node.id);
+  const auto best = std::ranges::min_element(nodes, [](const Contender& a, const Contender& b) {
+    return a.is_drained != b.is_drained ? b.is_drained
+                                        : model::runs_more(a.weight, a.id, b.weight, b.id);
   });
   return best == nodes.end() || best->is_drained ? std::string() : best->name;
 }

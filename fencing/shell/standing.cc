@@ -9,6 +9,7 @@
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
 #include "lib/cib/services.h"
+#include "lib/model/survivor.h"
 
 namespace systole::fencing {
 namespace {
@@ -56,15 +57,18 @@ std::int64_t call_id(xml::Element entry) {
   return base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(-1);
 }
 
-/// 0 for a resource that is stopped or has failed, 1 if it runs, and 2 if it is promoted.
+/// 0 for a resource that is stopped or has failed.
 int weight_of_record(xml::Element record) {
   const std::vector<xml::Element> entries = children_of(record, "lrm_rsc_op");
   if (entries.empty() || record.attribute("class") == "stonith") return 0;
   const xml::Element last = std::ranges::max(entries, {}, call_id);
   const std::string_view operation = last.attribute_or("operation", "");
   const std::string_view code = last.attribute_or("rc-code", "");
-  if (code == "8" || (code == "0" && operation == "promote")) return 2;
-  return code == "0" && operation != "stop" && operation != "migrate_to" ? 1 : 0;
+  if (code == "8" || (code == "0" && operation == "promote"))
+    return model::weight_of_resource(true);
+  return code == "0" && operation != "stop" && operation != "migrate_to"
+             ? model::weight_of_resource(false)
+             : 0;
 }
 
 int weight_of_node(xml::Element node_state) {

@@ -38,6 +38,7 @@ systole_library(lib_cib
     transaction.cc
     usability.cc
     witness_scope.cc
+    fencing_need.cc
   DEPS lib_base lib_model lib_xml
 )
 target_compile_definitions(lib_cib PRIVATE

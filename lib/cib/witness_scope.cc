@@ -4,10 +4,10 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/fencing_need.h"
 #include "lib/cib/properties.h"
 #include "lib/cib/services.h"
 #include "lib/model/agent_hazard.h"
-#include "lib/model/stateless.h"
 #include "lib/model/witness.h"
 
 namespace systole::cib {
@@ -76,18 +76,26 @@ class ScopeReader {
 
   static bool says_yes(std::string_view value) { return base::parse_bool(value).value_or(false); }
 
-  static bool needs_fencing(xml::Element primitive, Values& meta) {
-    const std::string needs = base::to_lower(meta["requires"]);
-    if (!needs.empty()) return needs != "nothing" && needs != "quorum";
-    return !says_yes(meta["stateless"]) ||
-           !model::may_be_stateless({.traits = traits_of(primitive),
-                                     .is_instance = has_instances(primitive),
-                                     .migrates = says_yes(meta["allow-migrate"]),
-                                     .is_node = !meta["remote-node"].empty()});
-  }
-
   bool is_mirrored(xml::Element primitive) const {
     return std::ranges::count(mirrored_, primitive.parent().id()) > 0;
+  }
+
+  /// Whether a mount is that of DRBD, a bind mount of a folder in it, or a tmpfs over such a
+  /// folder.
+  bool shows_only_drbd(xml::Element mount) const {
+    Values own = own_values(mount, "instance_attributes");
+    if (own["device"].starts_with("/dev/drbd")) return true;
+    const std::string_view path = own["fstype"] == "tmpfs"  ? own["directory"]
+                                  : own["fstype"] == "none" ? own["device"]
+                                                            : "";
+    if (path.find("/..") != std::string_view::npos) return false;
+    for (const xml::Element other : mount.parent().children("primitive")) {
+      Values values = own_values(other, "instance_attributes");
+      if (values["device"].starts_with("/dev/drbd") && !values["directory"].empty() &&
+          path.starts_with(base::cat(values["directory"], "/")))
+        return true;
+    }
+    return false;
   }
 
   AgentHazard hazard_of(xml::Element primitive) const {
@@ -106,8 +114,7 @@ class ScopeReader {
       case AgentRole::kMirror:
         return "only ocf:systole:mirror asks the witness";
       case AgentRole::kMount:
-        if (!own_values(primitive, "instance_attributes")["device"].starts_with("/dev/drbd"))
-          return "it is not on a mirror";
+        if (!shows_only_drbd(primitive)) return "it is not on a mirror";
         [[fallthrough]];
       case AgentRole::kExport:
         return is_mirrored(primitive) ? "" : "it is not on a mirror";
@@ -133,7 +140,7 @@ class ScopeReader {
       scope_.mirrors.emplace_back(own_values(primitive, "instance_attributes")[traits.identity]);
     if (is_own_mirror || traits.is(AgentRole::kFenceDevice) || traits.is(AgentRole::kReach) ||
         traits.is(AgentRole::kDirector) || traits.is(AgentRole::kMirrorState) ||
-        !needs_fencing(primitive, meta)) {
+        fencing_need(configuration_, primitive) == FencingNeed::kNever) {
       return scope_.exempt.push_back(id);
     }
     if (traits.is(AgentRole::kCheck)) return;

@@ -69,6 +69,7 @@ LAYERS = {
     "crmd/observer": ["lib", "crmd/machines/unit.h", "fencing/shell/standing.h"],
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction"],
     "agents/command": ["lib", "agents/native/common"],
+    "agents/guard": ["lib", "agents/native", "fencing/witness"],
     "agents/native": ["lib"],
     "agents/native/health": ["lib", "agents/command", "agents/native"],
     "agents/native/mirror": ["lib", "agents/native/common", "agents/native/mirror", "fencing/core", "fencing/shell/cib_reader.h"],
@@ -82,14 +83,14 @@ LAYERS = {
     "fencing/core": ["lib/base", "lib/model"],
     "fencing/shell": ["lib", "fencing/core"],
     "fencing/witness/core": ["lib/base", "lib/model"],
-    "fencing/witness": ["lib", "fencing/core", "fencing/shell/standing.h", "agents/native"],
+    "fencing/witness": ["lib", "fencing/core", "fencing/shell/standing.h"],
     "fencing/tools": ["lib", "fencing/core"],
     "fencing/agents": ["lib"],
 }
 
 # Header -> the only places that may include it, and what the others use instead.
 RESTRICTED = {
-    "lib/corosync_conf/source.h": (["lib", "crmd/facts", "fencing/witness"], "crmd/facts/source.h"),
+    "lib/corosync_conf/source.h": (["lib", "crmd/facts", "fencing/witness", "agents/guard"], "crmd/facts/source.h"),
     "lib/history/open_source.h": (["lib", "crmd/facts"], "crmd/facts/source.h"),
     "lib/history/json_writer.h": (["lib/history"], "lib/cli/json.h"),
 }

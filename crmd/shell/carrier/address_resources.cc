@@ -5,11 +5,10 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/fencing_need.h"
 #include "lib/cib/properties.h"
 #include "lib/cib/services.h"
 #include "lib/model/carrier.h"
-#include "lib/model/scalars.h"
-#include "lib/model/stateless.h"
 #include "lib/model/voter.h"
 
 namespace systole::crmd {
@@ -28,29 +27,17 @@ bool add_plain_values(xml::Element configuration, xml::Element owner, std::strin
   return true;
 }
 
-bool requires_fencing(xml::Element configuration, xml::Element primitive, cib::Values& meta) {
-  const std::string_view required = meta["requires"];
-  const bool is_stateless =
-      required.empty() && model::is_true(meta["stateless"]) &&
-      model::may_be_stateless({.traits = cib::traits_of(primitive),
-                               .is_instance = cib::has_instances(primitive),
-                               .migrates = model::is_true(meta["allow-migrate"]),
-                               .is_node = !meta["remote-node"].empty()});
-  return cib::property_is_true(configuration.parent(), "stonith-enabled") && !is_stateless &&
-         !base::equal_ignoring_case(required, "quorum") &&
-         !base::equal_ignoring_case(required, "nothing");
+bool requires_fencing(xml::Element configuration, xml::Element primitive) {
+  return cib::property_is_true(configuration.parent(), "stonith-enabled") &&
+         cib::fencing_need(configuration, primitive) == cib::FencingNeed::kAlways;
 }
 
 void add_address_resource(xml::Element configuration, xml::Element primitive,
                           std::vector<AddressResource>& found) {
   cib::Values parameters;
-  cib::Values meta;
   for (xml::Element owner = primitive; !owner.is("resources"); owner = owner.parent()) {
     if (!add_plain_values(configuration, owner, kInstanceSets, parameters)) return;
-    add_plain_values(configuration, owner, "meta_attributes", meta);
   }
-  add_plain_values(configuration, configuration.first_child("rsc_defaults"), "meta_attributes",
-                   meta);
   const std::string_view text = parameters["ip"];
   const std::string_view nic = parameters["nic"];
   const auto address = netlink::IpAddress::parse(text.substr(0, text.find('/')));
@@ -58,7 +45,7 @@ void add_address_resource(xml::Element configuration, xml::Element primitive,
   found.push_back({.id = std::string(primitive.id()),
                    .address = *address,
                    .nic = std::string(nic.substr(0, nic.find(':'))),
-                   .needs_fencing = requires_fencing(configuration, primitive, meta)});
+                   .needs_fencing = requires_fencing(configuration, primitive)});
 }
 
 void add_address_resources(xml::Element configuration, xml::Element parent,

@@ -6,6 +6,7 @@
 
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
+#include "lib/model/survivor.h"
 
 namespace systole::witness {
 namespace {
@@ -211,9 +212,9 @@ bool Guard::is_turn_to_hold() const {
       record_.record().names_other(kHolderRight, seen_.name)) {
     return false;
   }
-  const std::int64_t other = peer_ ? peer_->weight.value_or(0) : 0;
   const bool goes_first =
-      weight() > other || (weight() == other && peer_ && seen_.name < peer_->name);
+      peer_ ? model::runs_more(weight(), seen_.name, peer_->weight.value_or(0), peer_->name)
+            : weight() > 0;
   const bool has_waited = seen_.now >= wished->second.since + model::kWitnessHeadStart &&
                           !is_late_port_possible(cut_off_at_, seen_.now);
   return goes_first || has_waited || hears_peer();

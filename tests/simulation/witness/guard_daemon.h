@@ -10,7 +10,7 @@
 
 namespace systole::simulation {
 
-/// The real core of the guard, driven as fencing/witness/guard_daemon.cc drives it.
+/// The real core of the guard, driven as agents/guard/guard_daemon.cc drives it.
 class GuardDaemon {
  public:
   struct Kernel {

@@ -1,5 +1,5 @@
 # Some of its tests move the process into a new network namespace.
 systole_test(fencing_witness_test
   SOURCES formats_test.cc guard_test.cc leased_addresses_test.cc rights_test.cc scope_test.cc
-  DEPS fencing_witness
+  DEPS agents_guard
 )

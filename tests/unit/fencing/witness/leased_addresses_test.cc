@@ -2,7 +2,7 @@
 #include <sched.h>
 #include <filesystem>
 
-#include "fencing/witness/leased_addresses.h"
+#include "agents/guard/leased_addresses.h"
 #include "fencing/witness/shared_link.h"
 #include "lib/netlink/links.h"
 #include "lib/process/boot_clock.h"

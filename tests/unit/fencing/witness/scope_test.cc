@@ -45,6 +45,34 @@ TEST(WitnessScope, CoversAMirroredService_AndExemptsAStatelessOne) {
   EXPECT_FALSE(scope.has_unmirrored_service);
 }
 
+std::string mount_of(std::string_view device, std::string_view directory, std::string_view type) {
+  return primitive_of("filesystem", pair_in("instance", "device", device) +
+                                        pair_in("instance", "directory", directory) +
+                                        pair_in("instance", "fstype", type));
+}
+
+TEST(WitnessScope, CoversTheFurtherDirectoriesOfAMirror_ButNoOtherBindMount) {
+  const std::string first = mount_of("/dev/drbd0", "/srv/a", "ext4");
+  EXPECT_THAT(scope_with(first + mount_of("/srv/a/inside/b", "/srv/b", "none") +
+                         mount_of("cover", "/srv/a/inside", "tmpfs"))
+                  .uncovered,
+              testing::IsEmpty());
+  for (const char* source : {"/srv/ab", "/mnt/shared/b", "/srv/a/../shared"})
+    EXPECT_EQ(scope_with(first + mount_of(source, "/srv/b", "none")).uncovered.size(), 1U)
+        << source;
+}
+
+TEST(WitnessScope, ExemptsNothingThatARuleCanMakeWaitForFencing) {
+  const std::string ruled =
+      "<meta_attributes score='9'><rule/><nvpair name='requires' "
+      "value='fencing'/></meta_attributes>";
+  const cib::WitnessScope scope = scope_with(
+      "",
+      primitive_of("haproxy", pair_in("meta", "requires", "nothing") + ruled, "class='systemd'"));
+  EXPECT_THAT(scope.exempt, ElementsAre("mirror"));
+  EXPECT_EQ(scope.uncovered.size(), 1U);
+}
+
 TEST(WitnessScope, CoversNothingElse_EvenWithConsent) {
   for (const std::string& member :
        {primitive_of("filesystem", consent() + pair_in("instance", "device", "/dev/sdb")),

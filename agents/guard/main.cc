@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <vector>
 
+#include "agents/guard/guard_daemon.h"
 #include "fencing/witness/etcd.h"
-#include "fencing/witness/guard_daemon.h"
 #include "fencing/witness/guard_files.h"
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"

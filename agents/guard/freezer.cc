@@ -1,4 +1,4 @@
-#include "fencing/witness/freezer.h"
+#include "agents/guard/freezer.h"
 
 #include <fcntl.h>
 #include <algorithm>

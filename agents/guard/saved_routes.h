@@ -33,6 +33,7 @@ class SavedRoutes {
   netlink::Socket& socket_;
   std::vector<Saved> saved_;  ///< attached networks first, because the gateways are in them
   base::Milliseconds next_save_{};
+  bool has_failed_ = false;  ///< the last listing; a failure is logged once
 };
 
 }  // namespace systole::witness

@@ -1,4 +1,4 @@
-#include "fencing/witness/guard_daemon.h"
+#include "agents/guard/guard_daemon.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -6,13 +6,13 @@
 #include <array>
 #include <random>
 
+#include "agents/guard/freezer.h"
+#include "agents/guard/leased_addresses.h"
 #include "agents/native/mirror/control/settings.h"
 #include "fencing/witness/cib_follower.h"
 #include "fencing/witness/core/guard.h"
 #include "fencing/witness/etcd.h"
-#include "fencing/witness/freezer.h"
 #include "fencing/witness/guard_files.h"
-#include "fencing/witness/leased_addresses.h"
 #include "fencing/witness/peer_link.h"
 #include "fencing/witness/shared_link.h"
 #include "lib/base/end_code.h"

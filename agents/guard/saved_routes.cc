@@ -1,9 +1,10 @@
-#include "fencing/witness/saved_routes.h"
+#include "agents/guard/saved_routes.h"
 
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "lib/base/log.h"
 #include "lib/model/word_record.h"
@@ -90,7 +91,14 @@ void SavedRoutes::save(const std::vector<netlink::InterfaceAddress>& present) {
     const auto has_family = [&](const auto& entry) { return entry.address.family() == family; };
     if (std::ranges::none_of(present, has_family)) continue;
     auto routes = netlink::list_routes(*socket, static_cast<uint8_t>(family));
-    if (!routes) return;
+    if (!routes) {
+      if (!std::exchange(has_failed_, true)) {
+        base::log(base::LogLevel::kWarning,
+                  "cannot list the routes, so a hold would lose those of ",
+                  "the services' addresses: ", routes.error().message);
+      }
+      return;
+    }
     for (netlink::Route& route : *routes) {
       const netlink::InterfaceAddress* source = find_source(present, route);
       if (source == nullptr) continue;
@@ -99,6 +107,7 @@ void SavedRoutes::save(const std::vector<netlink::InterfaceAddress>& present) {
         found.push_back({std::move(route)});
     }
   }
+  has_failed_ = false;
   // An address that has expired during the listing has taken its routes along.
   const auto is_gone = [&](const netlink::InterfaceAddress& entry) {
     return netlink::find_address(socket_, entry.address).value_or({}).empty();

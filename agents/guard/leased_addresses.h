@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "agents/guard/saved_routes.h"
 #include "agents/native/ip/claims.h"
-#include "fencing/witness/saved_routes.h"
 #include "lib/netlink/socket.h"
 #include "lib/witness/board.h"
 

@@ -1,4 +1,4 @@
-#include "fencing/witness/leased_addresses.h"
+#include "agents/guard/leased_addresses.h"
 
 #include <linux/if_addr.h>
 #include <sys/socket.h>
