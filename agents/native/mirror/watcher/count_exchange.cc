@@ -57,12 +57,18 @@ CountExchange::CountExchange(const std::string& mirror, std::string peer)
       peer_(std::move(peer)),
       shared_(std::make_shared<Shared>()) {
   shared_->path = count_path(mirror);
-  const std::string text = process::read_file(shared_->path).value_or("");
+  const auto content = process::read_file(shared_->path);
+  const std::string text = content.value_or("");
   shared_->stored = parse_write_count(text);
   shared_->is_foreign = text.starts_with("systole-mirror-count-") &&
                         !text.starts_with(base::split(to_text(WriteCount()), " ").front());
-  if (shared_->is_foreign)
+  if (shared_->is_foreign) {
     base::log(base::LogLevel::kError, shared_->path, " has a later format, ignoring");
+  } else if (!shared_->stored && access(shared_->path.c_str(), F_OK) == 0) {
+    base::log(base::LogLevel::kError,
+              content ? shared_->path + " is damaged" : content.error().message,
+              "; this copy does not take over alone until it has been in sync again");
+  }
   std::thread([shared = shared_] { shared->run(); }).detach();
 }
 
@@ -75,7 +81,12 @@ WriteCounts CountExchange::observe(Milliseconds now, bool is_peer_online, bool i
     next_exchange_ = next_publication_ = {};
   } else if (is_urgent || now >= next_exchange_ || own != published_) {
     next_exchange_ = now + kExchangeInterval;
-    if (!exchange(own, now)) client_.reset();
+    const base::Result<void> done = exchange(own, now);
+    if (!done) client_.reset();
+    if (!std::exchange(has_failed_, !done) && !done) {
+      base::log(base::LogLevel::kWarning, "cannot compare the write counts with ", peer_,
+                ", so a snapshot can go unnoticed: ", done.error().message);
+    }
   }
   return {own, peer_count_};
 }

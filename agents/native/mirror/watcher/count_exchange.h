@@ -36,6 +36,7 @@ class CountExchange {
   std::optional<WriteCount> peer_count_;
   Milliseconds next_exchange_{};
   Milliseconds next_publication_{};
+  bool has_failed_ = false;  ///< the last exchange; a failure is logged once
 };
 
 }  // namespace systole::mirror
