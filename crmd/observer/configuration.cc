@@ -1,6 +1,7 @@
 // Reads the observer's view of the services from the CIB.
 
 #include <algorithm>
+#include <cctype>
 
 #include "crmd/observer/core/paths.h"
 #include "crmd/observer/request.h"
@@ -49,7 +50,11 @@ Member classify_member(const std::string& id, const ocf::AgentName& agent, cib::
   if (standard == "systemd") return {id, Kind::kUnit, ocf::unit_name(agent.type)};
   if (!traits.is(AgentRole::kProgram)) return {id};
   // Of our own programs, a file identifies a project, and a name identifies a guest.
-  if (traits.identity == "file") return {id, Kind::kProject, normal_path(identity)};
+  if (traits.identity == "file") {
+    Member project{id, Kind::kProject, normal_path(identity)};
+    if (!values["volumes"].empty()) project.files.emplace_back(values["volumes"]);
+    return project;
+  }
   if (traits.identity == "name") return {id, Kind::kGuest, identity};
   Member member{id, Kind::kAgent,
                 ocf::agent_path({standard, agent.provider, agent.type}).value_or("")};
@@ -57,6 +62,20 @@ Member classify_member(const std::string& id, const ocf::AgentName& agent, cib::
     if (parameter.second.starts_with('/')) member.files.push_back(normal_path(parameter.second));
   }
   return member;
+}
+
+/// The agent ocf:systole:vm writes this property. Its name ends with a digest of the guest's name.
+bool has_definition(xml::Element configuration, std::string guest) {
+  constexpr std::size_t kDigestLength = 8;
+  std::ranges::replace_if(
+      guest, [](unsigned char c) { return std::isalnum(c) == 0 && c != '.' && c != '-'; }, '_');
+  const std::string prefix = base::cat("systole-guest-secret-1-", guest, "-");
+  cib::Values properties;
+  add_plain_values(configuration, configuration.first_child("crm_config"), "cluster_property_set",
+                   properties);
+  return std::ranges::any_of(properties, [&](const auto& each) {
+    return each.first.starts_with(prefix) && each.first.size() == prefix.size() + kDigestLength;
+  });
 }
 
 void collect_members(xml::Element configuration, xml::Element resource,
@@ -77,6 +96,9 @@ void collect_members(xml::Element configuration, xml::Element resource,
   };
   members.push_back(classify_member(std::string(resource.id()),
                                     {part("class"), part("provider"), part("type")}, values));
+  Member& member = members.back();
+  member.is_recorded =
+      member.kind == Member::Kind::kGuest && has_definition(configuration, member.name);
 }
 
 }  // namespace
@@ -87,6 +109,10 @@ std::vector<Service> read_services(xml::Element configuration) {
     Service service{.name = std::string(each.main.id()),
                     .is_cloned = each.main.is("clone") || each.main.is("master")};
     collect_members(configuration, each.main, service.members);
+    service.has_mirror = std::ranges::any_of(each.companions, [](xml::Element clone) {
+      const xml::Element primitive = clone.first_child("primitive");
+      return primitive && cib::traits_of(primitive).is(model::AgentRole::kMirror);
+    });
     if (!service.members.empty()) services.push_back(std::move(service));
   }
   return services;

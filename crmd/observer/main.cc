@@ -102,6 +102,25 @@ base::Result<std::string> answer(std::string_view verb) {
   return model::readiness_value({probe_system_disk(node.name), {readiness}});
 }
 
+/// Prints those of the paths on standard input that are as a package has installed them.
+int print_defaults() {
+  Caches caches;
+  const OwnNode node{};
+  const ClusterFacts cluster;
+  const std::vector<Service> services;
+  Survey survey(caches, node, cluster, services);
+  Inventory found;
+  const std::string input = process::read_all(STDIN_FILENO, "the paths").value_or("");
+  for (const std::string_view line : base::split(input, "\n"))
+    found.files.emplace(line, survey.describe_file(std::string(line), true));
+  survey.add_packages(found);
+  std::string text;
+  for (const auto& [path, file] : found.files) {
+    if (!file.package.empty()) text += base::cat(path, "\n");
+  }
+  return process::write_all(STDOUT_FILENO, text) ? 0 : 1;
+}
+
 int run(const std::vector<std::string>& words) {
   // Without its digests, all files would look alike.
   if (const auto gnutls = remote::load_gnutls(); !gnutls) {
@@ -114,6 +133,7 @@ int run(const std::vector<std::string>& words) {
     return done ? 0 : 1;
   }
   if (words[0] == "owners") return print_owners({words.begin() + 1, words.end()});
+  if (words[0] == "defaults") return print_defaults();
   if (words[0] == "refresh") {
     const process::UniqueFd pipe(open(wake_path().c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
     return !pipe || process::write_all(pipe.get(), "\n") ? 0 : 1;

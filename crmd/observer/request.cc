@@ -26,10 +26,12 @@ std::string program_path() {
 std::string to_text(const Request& request) {
   std::string text(kRequestHeading);
   model::append_row({"service", request.service.name, request.service.is_cloned ? "cloned" : "",
-                     request.node, request.key, request.cluster.accepted, request.profile},
+                     request.node, request.key, request.cluster.accepted, request.profile,
+                     request.service.has_mirror ? "mirror" : ""},
                     text);
   for (const Member& member : request.service.members) {
-    model::append_row({"member", member.id, base::cat(static_cast<int>(member.kind)), member.name},
+    model::append_row({"member", member.id, base::cat(static_cast<int>(member.kind)), member.name,
+                       member.is_recorded ? "recorded" : ""},
                       text);
     for (const std::string& file : member.files) model::append_row({"file", file}, text);
   }
@@ -46,7 +48,9 @@ std::optional<Request> parse_request(std::string_view text) {
   if (rows.empty()) return std::nullopt;
   const model::Row first(rows.front());
   if (first[0] != "service") return std::nullopt;
-  Request request{.service = {.name = first[1], .is_cloned = !first[2].empty()},
+  Request request{.service = {.name = first[1],
+                              .is_cloned = !first[2].empty(),
+                              .has_mirror = !first[7].empty()},
                   .cluster = {.accepted = first[5]},
                   .node = first[3],
                   .key = first[4],
@@ -54,7 +58,8 @@ std::optional<Request> parse_request(std::string_view text) {
   std::vector<Member>& members = request.service.members;
   for (const std::string_view each : rows) {
     const model::Row row(each);
-    if (row[0] == "member") members.push_back({row[1], parse_member_kind(row[2]), row[3]});
+    if (row[0] == "member")
+      members.push_back({row[1], parse_member_kind(row[2]), row[3], {}, !row[4].empty()});
     if (row[0] == "file" && !members.empty()) members.back().files.push_back(row[1]);
     if (row[0] == "path") request.service.paths.push_back(row[1]);
     if (row[0] == "mount") request.cluster.mounts.push_back(row[1]);

@@ -38,7 +38,7 @@ std::optional<model::ReadinessFinding> find_missing_owner(const NodePair& pair,
 
 /// Data that a service keeps on its node.
 struct LocalData {
-  enum class Kind : std::uint8_t { kDirectory, kFile, kAnonymousVolume, kGuestDisk };
+  enum class Kind : std::uint8_t { kDirectory, kFile, kVolume, kGuestDisk };
 
   Kind kind = Kind::kDirectory;
   std::string path;

@@ -32,7 +32,7 @@ constexpr std::string_view kScratchFolders =
     "/dev /proc /run /sys /tmp /var/cache /var/crash /var/lock /var/run /var/tmp "
     // These programs rebuild the folders' contents.
     "/var/lib/apache2 /var/lib/containers /var/lib/docker /var/lib/dovecot /var/lib/exim4 "
-    "/var/lib/nginx /var/lib/php/sessions /var/lib/postfix /var/lib/sudo /var/lib/varnish "
+    "/var/lib/nginx /var/lib/php /var/lib/postfix /var/lib/sudo /var/lib/varnish "
     "/var/spool/exim4/db /var/spool/postfix/etc /var/spool/postfix/lib /var/spool/postfix/pid "
     "/var/spool/postfix/usr /var/spool/squid";
 constexpr std::string_view kScratchFolderNames =

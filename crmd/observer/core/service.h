@@ -22,7 +22,10 @@ struct Member {
   std::string id;
   Kind kind = Kind::kOther;
   std::string name{};
-  std::vector<std::string> files{};  ///< the absolute paths among its parameters
+  /// The absolute paths among an agent's parameters, or the folder of a project's volumes.
+  std::vector<std::string> files{};
+  /// The CIB has this guest's definition, which replaces that of a node when the guest starts.
+  bool is_recorded = false;
 
   bool is_program() const { return kind <= Kind::kGuest; }
   bool operator==(const Member&) const = default;
@@ -35,6 +38,7 @@ struct Service {
   std::vector<std::string> paths{};
   /// It runs on several nodes and has no standby, so only commands compare it.
   bool is_cloned = false;
+  bool has_mirror = false;
 
   std::vector<std::string> names_of(Member::Kind kind) const {
     std::vector<std::string> names;

@@ -13,10 +13,13 @@ namespace {
 using base::cat;
 using base::shell_quote;
 
-/// The copy goes into a folder for root alone, because the mirror may be a share or a web site.
+/// Without a mirror, the copy goes into a folder for root alone, because the mount may be a share.
 /// The folder above it is readable and has a plain name, or it would break the dumps of MariaDB.
 std::string move_command(const Service& service, const std::string& mount,
                          const std::string& path) {
+  if (service.has_mirror)
+    return cat("systole service change ", shell_quote(service.name), " --mirror ",
+               shell_quote(path));
   const auto program = std::ranges::find_if(service.members, &Member::is_program);
   if (program == service.members.end()) return "";
   std::string name = path.substr(1);
@@ -28,6 +31,16 @@ std::string move_command(const Service& service, const std::string& mount,
              " && systole service change ", shell_quote(service.name), " --mount ",
              shell_quote(cat(copy, ",", path, ",none,bind")), " && systole start ",
              shell_quote(program->id));
+}
+
+/// Empty if the projects keep their own volumes on a mount already, so that this one is external.
+std::string move_volumes_command(const Service& service, const std::string& mount) {
+  for (const Member& member : service.members) {
+    if (member.kind != Member::Kind::kProject || !member.files.empty()) continue;
+    return cat("systole set ", shell_quote(member.id), " ",
+               shell_quote(cat("volumes=", mount, "/systole_data/volumes")));
+  }
+  return "";
 }
 
 model::ReadinessFinding describe_local_data(const Service& service, const std::string& node,
@@ -43,10 +56,10 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
     case LocalData::Kind::kFile:
       finding.text += "; configure the application to keep it below " + mount;
       break;
-    case LocalData::Kind::kAnonymousVolume:
-      finding.text =
-          cat("The anonymous volume at ", data.path, " in ", data.detail, " would stay on ", node,
-              "; give it a directory below ", mount, " in the Compose file");
+    case LocalData::Kind::kVolume:
+      finding.text = cat(service.name, " keeps data in the volume at ", data.path, " in ",
+                         data.detail, ", which would stay on ", node);
+      finding.repair = move_volumes_command(service, mount);
       break;
     case LocalData::Kind::kGuestDisk:
       if (mount.empty()) break;

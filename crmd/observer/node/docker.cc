@@ -112,7 +112,6 @@ bool belongs_to_project(Survey& survey, const DockerObject& container, const std
 
 void describe_container_mount(Survey& survey, const DockerObject& container, const model::Row& row,
                               Description& description) {
-  constexpr std::size_t kLengthOfAnonymousName = 64;
   const std::string& source = row[2];
   const bool is_volume = row[1] == "volume";
   if (!is_volume &&
@@ -127,9 +126,9 @@ void describe_container_mount(Survey& survey, const DockerObject& container, con
   if (!is_data || classify(row[4] + "/") != PathClass::kOrdinary ||
       (!is_volume && real.place != Disk::Place::kOwn) || list_folder(real.path, 1).empty())
     return;
-  if (is_volume && name_of(folder_of(source)).size() == kLengthOfAnonymousName) {
+  if (is_volume) {
     description.local_data.push_back(
-        {LocalData::Kind::kAnonymousVolume, row[4], std::string(name_of(container[1]))});
+        {LocalData::Kind::kVolume, row[4], std::string(name_of(container[1]))});
   } else {
     description.local_data.push_back({LocalData::Kind::kDirectory, real.path});
   }

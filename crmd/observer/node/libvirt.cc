@@ -79,7 +79,7 @@ void describe_guest(Survey& survey, const Member& member, Description& descripti
     return;
   }
   const xml::Element guest = defined->root();
-  description.needs.guests[member.name] = definition_digest(survey, guest);
+  if (!member.is_recorded) description.needs.guests[member.name] = definition_digest(survey, guest);
   for (const xml::Element disk : elements_at(guest, "devices/disk"))
     describe_guest_disk(survey, member.name, disk, description);
   // Only the state of a running guest has the backing files.

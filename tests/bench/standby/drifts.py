@@ -85,10 +85,6 @@ CHANGES = (
                              >/etc/systemd/system/relay.service; systemctl start relay"""),
     Drift("newer-image", BOARD, "localhost/board", on_serving=build_image("two") + restart(BOARD),
           question=Question(f"{CURL} http://$HOST:8090/", "^two"), is_ordinary=False),
-    Drift("guest-definition", GUEST, "ledger",
-          on_serving=guest.make_disk("/srv/guest/second.img", "v2") + guest.define("/srv/guest/second.img", "raw")
-                     + restart(GUEST),
-          question=Question(guest.ASK, "^v2"), is_ordinary=False),
 )
 
 DISK = (Drift("read-only-disk", PAGES, "writ|read-only", breaks_disk=True, is_ordinary=False),)
