@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdio>
 #include <set>
+#include <utility>
 
 #include "crmd/change/preview_output.h"
 #include "crmd/change/progress.h"
@@ -65,6 +66,7 @@ void add_review(Preview& preview, const Review& review, bool shows_objections) {
   }
   preview.objections = review.objections;
   preview.interrupts_otherwise = review.interrupts;
+  preview.other_interruptions = review.interruptions;
   preview.has_work = review.has_work;
 }
 
@@ -247,10 +249,18 @@ Result<Commit> Application::commit_change(const Preview& preview) const {
 void Application::follow(const Preview& preview, const Commit& done) {
   say(cat("Waiting for the cluster to settle.",
           call_.wants_text() ? " Ctrl-C ends the wait, but does not undo the change." : ""));
-  const Settling settling =
-      wait_until_settled(source_.cib, done, timeout_, present(),
-                         [this](const Operation& operation) { say("  " + operation.text()); });
+  const Settling settling = wait_until_settled(
+      source_.cib, done, timeout_, present(),
+      [this](const Operation& operation) { say("  " + operation.text()); },
+      std::exchange(abandons_, {}));
   operations_.insert(operations_.end(), settling.operations.begin(), settling.operations.end());
+  if (settling.is_abandoned) {
+    verdict_ = Verdict::kDiffers;
+    for (const Operation& each : settling.operations) {
+      if (each.failed) differences_.push_back(each.text());
+    }
+    return;
+  }
   if (!settling.final_state) {
     verdict_ = Verdict::kTimedOut;
     call_.warn(cat("the change is in effect, but the cluster did not settle in time; ",
@@ -268,7 +278,8 @@ void Application::follow(const Preview& preview, const Commit& done) {
   }
   say("The cluster has settled, but not as predicted:");
   for (const std::string& difference : differences) add_difference(difference);
-  if (done.version != cib::Version() && !preview.is_temporary) {
+  // A revert would not undo the work on the machines, and could leave a directory empty.
+  if (done.version != cib::Version() && !preview.is_temporary && !(shown_ && shown_->has_work)) {
     say(cat("To undo the change: systole apply --revert ", cib::to_string(done.version)));
   }
 }

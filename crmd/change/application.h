@@ -36,6 +36,8 @@ struct Review {
   std::vector<std::string> objections{};
   /// The command interrupts a service in a way that the prediction does not contain.
   bool interrupts = false;
+  /// Lines for the plan that describe such interruptions.
+  std::vector<std::string> interruptions{};
   /// The command has work to do even if the configuration stays as it is. That work may change the
   /// cluster, so the change is planned again after Change::prepare.
   bool has_work = false;
@@ -89,6 +91,12 @@ class Application {
   /// run() and finish().
   base::Result<int> complete(const Change& change);
 
+  /// Ends the wait after the next commit as soon as `abandons` is true for its operations. A
+  /// cluster that keeps retrying a slow start never settles.
+  void abandon_wait_if(std::function<bool(const std::vector<Operation>&)> abandons) {
+    abandons_ = std::move(abandons);
+  }
+
   /// Prints a line, if the output is text, and writes it to --progress-fd.
   void say(std::string_view text);
   /// Reports that the command has missed its aim, although each change went as predicted.
@@ -97,6 +105,7 @@ class Application {
   const facts::Source& source() const { return source_; }
   base::Milliseconds timeout() const { return timeout_; }
   Verdict verdict() const { return verdict_; }
+  const std::vector<Operation>& operations() const { return operations_; }
 
  private:
   Application(cli::Call& call, facts::Source source, base::Milliseconds timeout, int progress_fd)
@@ -121,6 +130,7 @@ class Application {
   bool provisional_ = false;
   std::vector<Operation> operations_;
   std::vector<std::string> differences_;
+  std::function<bool(const std::vector<Operation>&)> abandons_;
 };
 
 /// Asks on standard error, so that the question is seen when the output is redirected. kCancelled

@@ -30,6 +30,7 @@ struct Preview {
   /// The command also works on the nodes, as the warnings say, and that may interrupt a service.
   bool has_work = false;
   bool interrupts_otherwise = false;
+  std::vector<std::string> other_interruptions{};  ///< lines that the prediction does not have
   /// The command takes the change back by itself.
   bool is_temporary = false;
   cib_model::ReadOptions read_options{};  ///< with which the prediction was made

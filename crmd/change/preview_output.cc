@@ -155,7 +155,7 @@ Json placement_json(const Placement& placement) {
 }  // namespace
 
 std::string preview_text(const Preview& preview, const cli::Terminal& terminal) {
-  std::vector<std::string> interruptions;
+  std::vector<std::string> interruptions = preview.other_interruptions;
   std::vector<std::string> others;
   std::vector<std::string> blocked;
   for (std::size_t i = 0; i < preview.prediction.steps.size(); ++i) {

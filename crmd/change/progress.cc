@@ -88,7 +88,8 @@ class Observer {
 
 Settling wait_until_settled(const client::CibSource& source, const Commit& commit,
                             std::chrono::milliseconds timeout, const ReadOptionsNow& now,
-                            const std::function<void(const Operation&)>& report) {
+                            const std::function<void(const Operation&)>& report,
+                            const Abandonment& abandons) {
   const Clock::time_point start = Clock::now();
   Observer observer(source, commit);
   Settling settling;
@@ -98,7 +99,8 @@ Settling wait_until_settled(const client::CibSource& source, const Commit& commi
     if (state) settling.final_state = *std::move(state);
     const auto elapsed =
         std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start);
-    if (settling.final_state || elapsed >= timeout) break;
+    settling.is_abandoned = abandons && abandons(observer.log().all());
+    if (settling.final_state || settling.is_abandoned || elapsed >= timeout) break;
     std::this_thread::sleep_for(observer.pause());
   }
   settling.operations = observer.log().all();

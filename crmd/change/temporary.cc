@@ -48,8 +48,9 @@ void append_location(xml::Element configuration, const std::string& resource,
   append_expiry(rule, timeout);
 }
 
-bool remove_now(const Application& application, const std::string& resource) {
-  const facts::Source& source = application.source();
+bool remove_constraint(facts::Source source, const std::string& resource,
+                       const std::string& client) {
+  if (!client.empty()) source.cib.client_name = client;
   const auto preview = make_preview({set_temporary({}, resource, std::nullopt), source});
   if (!preview || preview->changes.empty()) return preview.ok();
   const auto cluster = facts::connect(source.cib);
@@ -57,7 +58,7 @@ bool remove_now(const Application& application, const std::string& resource) {
 }
 
 [[noreturn]] void guard(int socket, const Application& application, const Preview& preview,
-                        const std::string& resource) {
+                        const std::string& resource, const std::string& client) {
   ::setsid();
   // Whatever ends the command's session or unit must not leave the constraint behind.
   for (const int number : {SIGHUP, SIGTERM}) std::signal(number, SIG_IGN);
@@ -74,7 +75,7 @@ bool remove_now(const Application& application, const std::string& resource) {
       [&] { return source.read_options(); }, [](const Operation&) {});
   static_cast<void>(abandon_failed_migrations(application, resource));
   for (int attempt = 0; attempt < kRemovalAttempts; ++attempt) {
-    if (remove_now(application, resource)) ::_exit(0);
+    if (remove_constraint(source, resource, client)) ::_exit(0);
     std::this_thread::sleep_for(std::chrono::seconds(1));
   }
   ::_exit(1);
@@ -151,8 +152,14 @@ Result<void> Guardian::start(const Application& application, const Preview& prev
   const process::UniqueFd theirs(ends[1]);
   const pid_t child = ::fork();
   if (child < 0) return process::system_error("start a process", errno);
-  if (child == 0) guard(theirs.get(), application, preview, resource);
+  if (child == 0) guard(theirs.get(), application, preview, resource, client_);
   return {};
+}
+
+void Guardian::remove_now(Application& application, const std::string& resource) {
+  if (remove_constraint(application.source(), resource, client_)) return dismiss();
+  application.add_difference(cat(
+      resource, " still has a temporary constraint; if that stays, run: systole start ", resource));
 }
 
 void Guardian::dismiss() {

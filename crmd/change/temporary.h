@@ -42,12 +42,18 @@ base::Result<prediction::Prediction> predict_removal(const Preview& preview,
 /// by SIGKILL. It first lets the cluster settle, so an interrupted move is completed.
 class Guardian {
  public:
+  /// The history names `client` as the author of the removal; by default it names the command.
+  explicit Guardian(std::string client = "") : client_(std::move(client)) {}
+
   base::Result<void> start(const Application& application, const Preview& preview,
                            const std::string& resource);
   /// The constraint has been removed.
   void dismiss();
+  /// Removes the constraint, and reports only a failure. The process then tries again later.
+  void remove_now(Application& application, const std::string& resource);
 
  private:
+  std::string client_;
   process::UniqueFd socket_;
 };
 

@@ -36,6 +36,10 @@ void on_interruption(int number) {
 
 }  // namespace
 
+void survive_lost_terminal() {
+  for (const int number : {SIGHUP, SIGPIPE}) std::signal(number, SIG_IGN);
+}
+
 Runner::Runner(cli::Call& call) : call_(call) {
   has_changed = 0;
   for (const int number : kEndingSignals) {
@@ -67,6 +71,7 @@ base::Result<void> Runner::run_before_commit(const Steps& steps) {
     if (!is_done) return take_back(is_done.error());
     if (*is_done) continue;
     has_changed = 1;
+    survive_lost_terminal();
     if (step.take_back) {
       reversible_.push_back(step);
     } else {

@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "crmd/machines/step.h"
@@ -9,6 +10,10 @@
 #include "lib/cli/command.h"
 
 namespace systole::crmd::machines {
+
+/// Lets the command go on when its terminal or its ssh connection is lost, as under nohup. Half of
+/// its work could leave a service stopped, and nobody would read the advice on that.
+void survive_lost_terminal();
 
 /// Runs the steps of a command, and prints its progress. After a failure or an interruption,
 /// it tells the user whether any machine has been changed. Only one may exist at a time.
@@ -27,6 +32,12 @@ class Runner {
   base::Result<void> run_before_commit(const Steps& steps);
   /// Returns `error`, with a line for each step that could not be taken back.
   base::Error take_back(base::Error error);
+
+  /// Whether take_back() would undo all that has been done.
+  bool can_take_back() const { return !has_lasting_change_; }
+  /// Between these two calls, a failure does not take back the steps that have run before.
+  Steps set_steps_aside() { return std::exchange(reversible_, {}); }
+  void replace_steps(Steps steps) { reversible_ = std::move(steps); }
 
   void say(const std::string& sentence);
   /// Records a lasting change that is no step, such as a commit. The steps so far stay.

@@ -33,9 +33,12 @@ Result<std::unique_ptr<Session>> Session::start(std::string name, std::vector<st
   }
   session->socket_ = process::UniqueFd(ends[0]);
   const process::UniqueFd theirs(ends[1]);
+  // The session must outlive our terminal (see survive_lost_terminal()). It ends with its input.
+  const auto on_hangup = std::signal(SIGHUP, SIG_IGN);
   // Our working directory may be in a mount, whose stop would kill the session.
   const auto pid = spawn_in_foreground(std::move(argv),
                                        {theirs.get(), theirs.get(), session->errors_.get()}, "/");
+  std::signal(SIGHUP, on_hangup);
   if (!pid) return {pid.error().code, cat(session->name(), ": ", pid.error().message)};
   session->pid_ = *pid;
   return session;

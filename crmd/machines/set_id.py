@@ -1,14 +1,16 @@
 #!/usr/bin/python3 -I
-"""Usage: set-id user|group NAME ID
+"""Usage: set-id [--restart-units] user|group NAME ID
 
 Gives a user or group another id on this node, together with its files on the local file systems.
 An account that has the id already gets a free one. A missing group is created.
 Mirrors, shared file systems and the files of containers stay as they are.
+With --restart-units, the units that run with these accounts are stopped for the change.
 
 Exit status: 0 done, 1 failed, 3 refused without a change, 64 incorrect usage."""
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import grp
 import os
@@ -29,6 +31,7 @@ LOCAL_TYPES = {"bcachefs", "btrfs", "ext2", "ext3", "ext4", "f2fs", "jfs", "tmpf
 DRBD_MAJOR = "147"
 # The ids in these folders belong to other account databases.
 FOREIGN_FOLDERS = {"/.snapshots", *(f"/var/lib/{name}" for name in "containerd containers docker incus lxc lxd machines".split())}
+VITAL_UNITS = ("corosync", "dbus", "getty@", "pacemaker", "sbd", "ssh", "systemd-networkd", "systole", "user@")
 RESERVED_IDS = {0, 65534, 65535, 2**32 - 1}
 FIRST_PERSON = 1000
 CAPABILITIES = "security.capability"
@@ -111,8 +114,8 @@ def plan_moves(kind: Kind, name: str, number: int) -> list[Move]:
     return moves
 
 
-def require_idle(kind: Kind, moves: list[Move]) -> None:
-    """A process keeps its ids, so it would lose its own files and gain those of another account."""
+def find_users(kind: Kind, moves: list[Move]) -> set[tuple[str, str]]:
+    """Each unit or process that runs with one of the old ids, and the name of that account."""
     users = set()
     for process in Path("/proc").glob("[0-9]*"):
         try:
@@ -123,10 +126,40 @@ def require_idle(kind: Kind, moves: list[Move]) -> None:
             continue
         ids = " ".join(re.findall(rf"^(?:{kind.process_fields}):(.*)", status, re.M)).split()
         unit = re.search(r"[^/]+\.service", groups)
-        users |= {f"{unit[0] if unit else 'process ' + process.name} runs with the {kind.word} {move.name}"
-                  for move in moves if str(move.old) in ids}
+        users |= {(unit[0] if unit else f"process {process.name}", move.name) for move in moves if str(move.old) in ids}
+    return users
+
+
+def require_idle(kind: Kind, users: set[tuple[str, str]]) -> None:
+    """A process keeps its ids, so it would lose its own files and gain those of another account."""
     if users:
-        raise Refusal(f"{', and '.join(sorted(users))}; stop that first")
+        clauses = [f"{user} runs with the {kind.word} {name}" for user, name in sorted(users)]
+        raise Refusal(f"{', and '.join(clauses)}; stop that first")
+
+
+def may_restart(user: str) -> bool:
+    """The cluster's programs, the units that it manages, and the sessions of people must keep running."""
+    if not user.endswith(".service") or user.startswith(VITAL_UNITS):
+        return False
+    return not CIB.exists() or all(element.get("type") not in (user, user.removesuffix(".service"))
+                                   for element in ElementTree.parse(CIB).iter("primitive"))
+
+
+@contextlib.contextmanager
+def units_stopped(kind: Kind, moves: list[Move], restarts: bool) -> Iterator[None]:
+    """Refuses if anything else runs with the old ids."""
+    users = find_users(kind, moves)
+    require_idle(kind, {each for each in users if not (restarts and may_restart(each[0]))})
+    units = sorted({user for user, _ in users})
+    try:
+        if units:
+            print(f"Restarting {', '.join(units)}.", flush=True)
+            subprocess.run(["systemctl", "stop", "--", *units], check=True)
+            require_idle(kind, find_users(kind, moves))
+        yield
+    finally:
+        if units:
+            subprocess.run(["systemctl", "start", "--", *units], check=False)
 
 
 def cluster_paths(parameter: str) -> set[str]:
@@ -247,7 +280,7 @@ def change_account(kind: Kind, move: Move) -> None:
         subprocess.run(["nscd", "--invalidate=passwd"], check=False)
 
 
-def set_id(kind: Kind, name: str, number: int) -> None:
+def set_id(kind: Kind, name: str, number: int, restarts: bool) -> None:
     """An account changes after its files, so the same command can finish the work after a failure."""
     present = local_accounts(kind).get(name)
     if present == number:
@@ -255,20 +288,24 @@ def set_id(kind: Kind, name: str, number: int) -> None:
         return
     if os.geteuid() != 0:
         raise Refusal("only root may change an id; use sudo")
-    try:
-        moves = plan_moves(kind, name, number)
-        for needed in (Path("/etc"), USER.database, kind.database):
-            require_changeable(needed)
-        files = find_files(kind, {move.old for move in moves})
-        require_idle(kind, moves)
-    except (OSError, ElementTree.ParseError) as error:
-        raise Refusal(f"cannot examine this node: {error}") from error
-    for each in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
-        signal.signal(each, signal.SIG_IGN)
-    for move in moves:
-        for path, seen in files.items():
-            change_file(kind, move, path, seen)
-        change_account(kind, move)
+    with contextlib.ExitStack() as stack:
+        try:
+            moves = plan_moves(kind, name, number)
+            for needed in (Path("/etc"), USER.database, kind.database):
+                require_changeable(needed)
+            for each in (signal.SIGHUP, signal.SIGPIPE):
+                signal.signal(each, signal.SIG_IGN)
+            stack.enter_context(units_stopped(kind, moves, restarts))
+            files = find_files(kind, {move.old for move in moves})
+            require_idle(kind, find_users(kind, moves))
+        except (OSError, ElementTree.ParseError) as error:
+            raise Refusal(f"cannot examine this node: {error}") from error
+        for each in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(each, signal.SIG_IGN)
+        for move in moves:
+            for path, seen in files.items():
+                change_file(kind, move, path, seen)
+            change_account(kind, move)
     if present is None:
         subprocess.run(["groupadd", "--gid", str(number), "--", name], check=True)
         print(f"Created the group {name} with the id {number}.")
@@ -281,13 +318,15 @@ def main(words: list[str]) -> int:
     if words == ["--help"]:
         print(__doc__)
         return 0
+    restarts = words[:1] == ["--restart-units"]
+    words = words[1:] if restarts else words
     if len(words) != 3 or not re.fullmatch(r"(user|group) (?!\d+ )\w[\w.@$-]{0,31} \d{1,10}", " ".join(words), re.A) \
             or int(words[2]) >= 2**32:
         print(__doc__, file=sys.stderr)
         return 64
     os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
     try:
-        set_id(USER if words[0] == "user" else GROUP, words[1], int(words[2]))
+        set_id(USER if words[0] == "user" else GROUP, words[1], int(words[2]), restarts)
     except Refusal as refusal:
         print(f"set-id: {refusal}. Nothing was changed.", file=sys.stderr)
         return 3

@@ -2,10 +2,12 @@
 systole_library(crmd_mirrors
   SOURCES
     configured.cc
+    departure.cc
     directory.cc
     disk.cc
     drbd.cc
     ends.cc
+    further_directories.cc
     lone_copy.cc
     readdress.cc
     resource_file.cc

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/mirrors/disk.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 
@@ -22,27 +23,31 @@ base::Result<void> require_no_mount(machines::Machine& node, const std::string& 
   return {};
 }
 
+struct IdDifferences {
+  std::vector<std::string> clauses;
+  std::vector<std::string> commands;  ///< for the peer
+};
+
 /// `owner` is "passwd ID NAME" or "group ID NAME".
-base::Result<void> require_same_id(machines::Machine& source, machines::Machine& peer,
-                                   const std::vector<std::string_view>& owner) {
+base::Result<void> compare_id(machines::Machine& source, machines::Machine& peer,
+                              const std::vector<std::string_view>& owner, IdDifferences& found) {
   // An id without a name means the same everywhere.
   if (owner.size() != 3 || owner[1] == owner[2]) return {};
   const auto entry = peer.attempt({{"getent", std::string(owner[0]), std::string(owner[2])}});
   if (!entry) return entry.error();
   const std::vector<std::string_view> fields = base::split(entry->out, ":");
-  if (fields.size() > 2 && fields[2] == owner[1]) return {};
+  const bool exists = fields.size() > 2;
+  if (exists && fields[2] == owner[1]) return {};
   const std::string name = base::shell_quote(owner[2]);
-  const bool is_user = owner[0] == "passwd";
-  return {base::Errc::kUnsafe,
-          base::cat("the ", is_user ? "user " : "group ", owner[2], " has the id ", owner[1],
-                    " on ", source.name(), ", but ",
-                    fields.size() > 2 ? base::cat("the id ", fields[2]) : "does not exist", " on ",
-                    peer.name(), " (run there: ",
-                    is_user && fields.size() <= 2
-                        ? base::cat("useradd --system --no-user-group ", name, " && ")
-                        : "",
-                    "/usr/share/systole/set-id ", is_user ? "user " : "group ", name, " ", owner[1],
-                    ")")};
+  const std::string_view kind = owner[0] == "passwd" ? "user" : "group";
+  found.clauses.push_back(base::cat(
+      "the ", kind, " ", owner[2], " has the id ", owner[1], " on ", source.name(), ", but ",
+      exists ? base::cat("the id ", fields[2]) : "does not exist", " on ", peer.name()));
+  if (kind == "user" && !exists)
+    found.commands.push_back("useradd --system --no-user-group " + name);
+  found.commands.push_back(
+      base::cat("/usr/share/systole/set-id --restart-units ", kind, " ", name, " ", owner[1]));
+  return {};
 }
 
 }  // namespace
@@ -69,33 +74,87 @@ base::Result<Directory> inspect_directory(machines::Machine& node, const std::st
   const auto plain = require_no_mount(node, path);
   const auto entry =
       plain ? node.run({{"find", path, "-mindepth", "1", "-print", "-quit"}}) : plain.error();
+  const auto bytes = entry ? size_of(node, path) : entry.error();
+  if (!bytes) return bytes.error();
+  return Directory{!entry->empty(), *bytes};
+}
+
+base::Result<std::uint64_t> size_of(machines::Machine& node, const std::string& path) {
   // A running service may delete a file while du counts, which makes du exit with 1.
-  const auto usage =
-      entry ? node.attempt({{"du", "--summarize", "--block-size=1", "--", path}, "", kWalkTimeout})
-            : entry.error();
+  const auto usage = node.attempt(
+      {{"du", "--summarize", "--one-file-system", "--block-size=1", "--", path}, "", kWalkTimeout});
   if (!usage) return usage.error();
-  const auto bytes =
-      base::parse_integer<std::uint64_t>(usage->out.substr(0, usage->out.find('\t')));
-  return Directory{!entry->empty(), bytes.value_or(0)};
+  return base::parse_integer<std::uint64_t>(usage->out.substr(0, usage->out.find('\t')))
+      .value_or(0);
+}
+
+bool has_more_data(const Directory& other, const Directory& own) {
+  // Two new installations of one database differ by less than this.
+  constexpr std::uint64_t kSameSize = 16 << 10;
+  return other.has_data && (!own.has_data || other.bytes > own.bytes + kSameSize);
+}
+
+base::Error unclear_source(const std::string& path, const machines::Machine& node,
+                           const Directory& own, const machines::Machine& peer,
+                           const Directory& other) {
+  return {base::Errc::kUsage, base::cat(path, " has ", size_text(own.bytes), " on ", node.name(),
+                                        " and ", size_text(other.bytes), " on ", peer.name(),
+                                        "; name the node that has your data with --from NODE")};
+}
+
+base::Result<void> require_free_space(machines::Machine& node, const std::string& path,
+                                      std::uint64_t bytes) {
+  constexpr std::uint64_t kReserve = 16U << 20U;
+  const auto listed = node.run({{"df", "--block-size=1", "--output=avail,target", "--", path}});
+  if (!listed) return listed.error();
+  const std::vector<std::string_view> words =
+      base::split(std::string_view(*listed).substr(listed->find('\n') + 1), " \n");
+  const auto free = base::parse_integer<std::uint64_t>(words.empty() ? "" : words.front());
+  if (!free || *free >= bytes + kReserve) return {};
+  return {base::Errc::kTooLarge,
+          base::cat(words.back(), " on ", node.name(), " has only ", size_text(*free),
+                    " free, and the copy needs ", size_text(bytes + kReserve))};
 }
 
 base::Result<void> require_same_ids(machines::Machine& source, machines::Machine& peer,
-                                    const std::string& path, int levels) {
-  const auto owners = source.run(
-      {{"sh", "-c", R"(find "$0" -maxdepth "$1" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)",
-        path, base::cat(levels)},
-       "",
-       kWalkTimeout});
+                                    const std::vector<std::string>& paths, int levels) {
+  if (paths.empty()) return {};
+  machines::Job list{
+      {"sh", "-c", R"(find "$@" -maxdepth "$0" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)",
+       base::cat(levels)},
+      "",
+      kWalkTimeout};
+  list.argv.insert(list.argv.end(), paths.begin(), paths.end());
+  const auto owners = source.run(list);
   if (!owners) return owners.error();
-  std::vector<std::string> differences;
+  IdDifferences found;
   for (const std::string_view line : base::split(*owners, "\n")) {
-    auto same = require_same_id(source, peer, base::split(line, " "));
-    if (same) continue;
-    if (same.error().code != base::Errc::kUnsafe) return same;
-    differences.push_back(same.error().message);
+    if (auto done = compare_id(source, peer, base::split(line, " "), found); !done) return done;
   }
-  if (differences.empty()) return {};
-  return {base::Errc::kUnsafe, base::join(differences, "; and ")};
+  if (found.clauses.empty()) return {};
+  return {base::Errc::kUnsafe, base::cat(base::join(found.clauses, ",\n  and "), ".\nFirst run on ",
+                                         peer.name(), ":\n  ", base::join(found.commands, "\n  "))};
+}
+
+std::string copy_unit(const std::string& mirror) {
+  return "systole-mirror-" + mirror;
+}
+
+base::Result<std::string> run_copy(machines::Machine& node, const std::string& mirror,
+                                   const std::vector<std::string>& argv) {
+  if (const auto ended = node.attempt({{"systemctl", "stop", copy_unit(mirror)}}); !ended)
+    return ended.error();
+  // For other types of unit, an end by SIGTERM counts as success.
+  machines::Job job{{"systemd-run", "--quiet", "--wait", "--pipe", "--collect",
+                     "--service-type=oneshot", "--unit", copy_unit(mirror)},
+                    "",
+                    kCopyTimeout};
+  // systemd replaces variables in a command line.
+  for (const std::string& word : argv) {
+    std::string& escaped = job.argv.emplace_back();
+    for (const char c : word) escaped.append(c == '$' ? 2 : 1, c);
+  }
+  return node.run(job);
 }
 
 base::Result<void> require_unused(machines::Machine& node, const std::string& path) {
@@ -121,13 +180,16 @@ base::Result<void> require_unchanged(machines::Machine& node, const std::string&
                     " has changed during the copy; stop the program that writes there")};
 }
 
-base::Result<std::vector<std::string>> find_outward_links(machines::Machine& node,
-                                                          const std::string& path) {
-  constexpr const char* kScript = R"sh(inside=$(realpath -- "$0")
-find "$0" -type l -xtype d | while IFS= read -r link; do
-  case $(realpath -- "$link")/ in "$inside"/*) ;; *) printf '%s\n' "$link" ;; esac
+base::Result<std::vector<std::string>> find_outward_links(
+    machines::Machine& node, const std::string& path, const std::vector<std::string>& mirrored) {
+  constexpr const char* kScript = R"sh(find "$0" -type l -xtype d | while IFS= read -r link; do
+  target=$(realpath -- "$link")/
+  for inside; do case $target in "$(realpath -m -- "$inside")"/*) continue 2 ;; esac; done
+  printf '%s\n' "$link"
 done | head -n 5)sh";
-  const auto found = node.run({{"sh", "-c", kScript, path}, "", kWalkTimeout});
+  machines::Job job{{"sh", "-c", kScript, path}, "", kWalkTimeout};
+  job.argv.insert(job.argv.end(), mirrored.begin(), mirrored.end());
+  const auto found = node.run(job);
   if (!found) return found.error();
   const std::vector<std::string_view> lines = base::split(*found, "\n");
   return std::vector<std::string>(lines.begin(), lines.end());

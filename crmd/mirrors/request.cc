@@ -5,6 +5,7 @@
 
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/machines/files.h"
+#include "crmd/mirrors/further_directories.h"
 #include "crmd/mirrors/resource_file.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -39,7 +40,46 @@ bool take_disks(std::vector<std::string_view>& parts, MirrorRequest& request) {
   return !base::equal_ignoring_case(request.nodes[0], request.nodes[1]);
 }
 
+constexpr std::string_view kForbidden = " \t\n\"\\#;{}*?[";
+
+Result<std::string> parse_directory(std::string_view text) {
+  std::string directory = std::filesystem::path(text).lexically_normal();
+  if (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
+  for (const std::string_view folder : base::split(kSystemFolders, " ")) {
+    if (!machines::lies_in(folder, directory)) continue;
+    return {Errc::kUsage, cat("each node needs its own ", folder, "; choose another directory")};
+  }
+  return directory;
+}
+
+bool is_further_directory(const std::string& word) {
+  return word.starts_with('/') && !word.starts_with("/dev/") &&
+         word.find_first_of(cat(kForbidden, ",")) == std::string::npos;
+}
+
+Result<void> add_further(const std::string& word, MirrorRequest& request) {
+  const auto directory = parse_directory(word);
+  if (!directory) return directory.error();
+  for (const std::string& other : request.directories()) {
+    if (other == *directory) return {};
+    if (machines::lies_in(other, *directory) || machines::lies_in(*directory, other))
+      return {Errc::kUsage, cat(*directory, " and ", other, " cannot both be directories of a ",
+                                "mirror, because one contains the other")};
+    if (other != request.directory && folder_for("", other) == folder_for("", *directory))
+      return {Errc::kUsage,
+              cat(*directory, " and ", other, " would get the same name on the mirror")};
+  }
+  request.further.push_back(*directory);
+  return {};
+}
+
 }  // namespace
+
+std::vector<std::string> MirrorRequest::directories() const {
+  std::vector<std::string> all = {directory};
+  all.insert(all.end(), further.begin(), further.end());
+  return all;
+}
 
 std::string MirrorRequest::disk_on(std::string_view node) const {
   if (!names_each_disk()) return disks;
@@ -79,7 +119,7 @@ Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& t
   MirrorRequest request{name, "", ""};
   if (!take_disks(parts, request) || parts.empty() || parts.size() > 2 ||
       !parts[0].starts_with('/') || parts[0].starts_with("/dev/") ||
-      text.find_first_of(" \t\n\"\\#;{}*?[") != std::string::npos) {
+      text.find_first_of(kForbidden) != std::string::npos) {
     return {Errc::kUsage,
             "--mirror takes DISK,DIRECTORY[,TYPE], such as /dev/sdb,/srv/data; for disks with "
             "different names, write node1=/dev/sdb,node2=/dev/vda,/srv/data"};
@@ -87,17 +127,29 @@ Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& t
   if (!mirror::is_mirror_name(name)) {
     return {Errc::kUsage, cat("'", name, "' cannot be the name of a mirror; choose another")};
   }
-  std::string directory = std::filesystem::path(parts[0]).lexically_normal();
-  if (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
-  for (const std::string_view folder : base::split(kSystemFolders, " ")) {
-    if (!machines::lies_in(folder, directory)) continue;
-    return {Errc::kUsage, cat("each node needs its own ", folder, "; choose another directory")};
-  }
-  request.directory = std::move(directory);
+  auto directory = parse_directory(parts[0]);
+  if (!directory) return directory.error();
+  request.directory = *std::move(directory);
   if (parts.size() == 1) return request;
   request.type = parts[1];
   if (!mkfs_command(request, "").empty()) return request;
   return {Errc::kUsage, cat("the type of a mirror is ext4 or xfs, not '", request.type, "'")};
+}
+
+Result<MirrorRequest> parse_mirror_words(const std::string& name,
+                                         const std::vector<std::string>& words) {
+  std::vector<std::string> disks = words;
+  std::erase_if(disks, is_further_directory);
+  if (disks.size() > 1) {
+    return {Errc::kUsage,
+            "a service has one mirror; for a further directory on it, write --mirror DIRECTORY"};
+  }
+  auto request = parse_mirror(name, disks.empty() ? "" : disks.front());
+  for (const std::string& word : words) {
+    if (!request || !is_further_directory(word)) continue;
+    if (const auto added = add_further(word, *request); !added) return added.error();
+  }
+  return request;
 }
 
 }  // namespace systole::crmd::mirrors

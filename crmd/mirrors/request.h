@@ -18,6 +18,10 @@ struct MirrorRequest {
   /// The resource files of the other mirrors that the same command makes, whose devices and ports
   /// are taken.
   std::string planned_files{};
+  std::vector<std::string> further{};  ///< directories; see further_directories.h
+  std::string running_on{};            ///< the node that runs the application; may be empty
+
+  std::vector<std::string> directories() const;
 
   bool names_each_disk() const { return !disks.starts_with('/'); }
   /// Empty if the disks are those of other nodes.
@@ -26,6 +30,10 @@ struct MirrorRequest {
 
 /// Reads DISKS,DIRECTORY[,TYPE]. Errors: kUsage.
 base::Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& text);
+
+/// Reads all values of --mirror: one like that, and any number of further directories.
+base::Result<MirrorRequest> parse_mirror_words(const std::string& name,
+                                               const std::vector<std::string>& words);
 
 /// MirrorRequest::disks for the text of a resource file; empty unless it has both nodes.
 std::string disks_in(std::string_view text, const std::vector<std::string>& nodes);

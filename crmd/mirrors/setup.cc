@@ -16,9 +16,6 @@ using base::Errc;
 using base::Result;
 using Stage = MirrorSetup::Stage;
 
-/// Two new installations of one database differ by less than this.
-constexpr std::uint64_t kSameSize = 16 << 10;
-
 Result<std::string> random_uuid() {
   const auto text = process::read_file("/proc/sys/kernel/random/uuid");
   if (!text) return text.error();
@@ -202,25 +199,24 @@ Result<void> check_filled(MirrorSetup& setup) {
   return require_room(peer, source.size);
 }
 
-/// Without --from, the data are those of the only node that has some, or else of this node.
+/// Without --from, the data are those of the only node that has some, or else of the node that runs
+/// the application, or else of this node.
 Result<void> choose_source(machines::RunningCluster& cluster, MirrorSetup& setup,
                            const std::string& earlier) {
   const std::string& named = setup.request.from.empty() ? earlier : setup.request.from;
-  const auto own = cluster.own_session();
-  make_source(setup, named.empty() && own ? (*own)->name() : named);
+  if (const auto own = cluster.own_session()) make_source(setup, (*own)->name());
+  make_source(setup, named.empty() ? setup.request.running_on : named);
   const MirrorSide& source = setup.sides[0];
   const MirrorSide& peer = setup.sides[1];
   if (!named.empty()) {
     if (base::equal_ignoring_case(source.node->name(), named)) return {};
     return {Errc::kUsage, cat("--from takes one of the mirror's nodes, not '", named, "'")};
   }
-  if (!source.directory.has_data && peer.directory.has_data) {
-    std::swap(setup.sides[0], setup.sides[1]);
-  } else if (peer.directory.has_data && peer.directory.bytes > source.directory.bytes + kSameSize) {
-    return {Errc::kUsage,
-            cat(setup.request.directory, " has ", size_text(source.directory.bytes), " on ",
-                source.node->name(), " and ", size_text(peer.directory.bytes), " on ",
-                peer.node->name(), "; name the node that has your data with --from NODE")};
+  if (!source.total().has_data && peer.total().has_data) std::swap(setup.sides[0], setup.sides[1]);
+  for (std::size_t i = 0; i < source.directories.size(); ++i) {
+    if (!has_more_data(peer.directories[i], source.directories[i])) continue;
+    return unclear_source(setup.request.directories()[i], *source.node, source.directories[i],
+                          *peer.node, peer.directories[i]);
   }
   return {};
 }
@@ -232,7 +228,7 @@ Result<void> check_empty(MirrorSetup& setup) {
   for (const MirrorSide& side : setup.sides) {
     auto fits =
         setup.uuid.empty() ? require_blank(side.disk) : require_blank_or_own(side.disk, setup.uuid);
-    if (fits) fits = require_room(side.disk, source.directory.bytes / 8 * 9 + least);
+    if (fits) fits = require_room(side.disk, source.total().bytes / 8 * 9 + least);
     if (!fits) return fits;
     if (side.node->run({{"sh", "-c", R"(command -v "$0")", "mkfs." + type}})) continue;
     return {Errc::kNoSuchFile, cat(side.node->name(), " needs the package with mkfs.", type)};
@@ -242,10 +238,23 @@ Result<void> check_empty(MirrorSetup& setup) {
   if (!original || !uuid) return original ? uuid.error() : original.error();
   setup.original = *std::move(original);
   setup.uuid = *uuid;
-  auto links = find_outward_links(*source.node, setup.request.directory);
-  if (!links) return links.error();
-  setup.outward_links = *std::move(links);
-  return require_same_ids(*source.node, *setup.sides[1].node, setup.request.directory);
+  const std::vector<std::string> directories = setup.request.directories();
+  for (const std::string& directory : directories) {
+    const auto links = find_outward_links(*source.node, directory, directories);
+    if (!links) return links.error();
+    setup.outward_links.insert(setup.outward_links.end(), links->begin(), links->end());
+  }
+  return require_same_ids(*source.node, *setup.sides[1].node, directories);
+}
+
+Result<void> inspect_directories(const MirrorRequest& request, MirrorSide& side) {
+  if (auto installed = require_native_agent(*side.node); !installed) return installed;
+  for (const std::string& path : request.directories()) {
+    const auto directory = inspect_directory(*side.node, path);
+    if (!directory) return directory.error();
+    side.directories.push_back(*directory);
+  }
+  return {};
 }
 
 Result<void> compose_file(MirrorSetup& setup) {
@@ -273,6 +282,15 @@ Result<void> compose_file(MirrorSetup& setup) {
 
 }  // namespace
 
+Directory MirrorSide::total() const {
+  Directory sum;
+  for (const Directory& each : directories) {
+    sum.has_data = sum.has_data || each.has_data;
+    sum.bytes += each.bytes;
+  }
+  return sum;
+}
+
 std::string note_path(std::string_view name) {
   return cat(machines::kStateFolder, "/unfinished-mirrors/", name);
 }
@@ -292,12 +310,8 @@ Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorReque
   if (is_in_use) setup.stage = Stage::kInUse;
   setup.text = for_native_agent(setup.text);
   for (MirrorSide& side : setup.sides) {
-    if (done = is_in_use ? Result<void>() : require_native_agent(*side.node); !done)
+    if (done = is_in_use ? done : inspect_directories(setup.request, side); !done)
       return done.error();
-    const auto directory =
-        is_in_use ? Directory() : inspect_directory(*side.node, setup.request.directory);
-    if (!directory) return directory.error();
-    side.directory = *directory;
   }
   if (setup.stage == Stage::kEmpty) {
     done = choose_source(cluster, setup, *earlier);
@@ -329,14 +343,20 @@ std::vector<std::string> announce_mirror(const MirrorSetup& setup) {
     sentences.push_back(cat(disks, " become a mirror with a new ", setup.request.type,
                             " file system, as ", resource_path(setup.request.name), " says."));
   }
-  if (setup.stage == Stage::kEmpty && source.directory.has_data) {
-    sentences.push_back(cat("The mirror gets the ", size_text(source.directory.bytes), " of ",
-                            directory, " on ", source.node->name(), " (see --from)."));
+  const std::vector<std::string> directories = setup.request.directories();
+  if (setup.stage == Stage::kEmpty && source.total().has_data) {
+    sentences.push_back(cat("The mirror gets the ", size_text(source.total().bytes), " of ",
+                            base::join(directories, " and "), " on ", source.node->name(),
+                            " (see --from)."));
   }
   for (const MirrorSide& side : setup.sides) {
-    if (!side.directory.has_data) continue;
+    std::vector<std::string> kept;
+    for (std::size_t i = 0; i < side.directories.size(); ++i) {
+      if (side.directories[i].has_data) kept.push_back(directories[i] + ".before-mirror");
+    }
+    if (kept.empty()) continue;
     sentences.push_back(
-        cat(side.node->name(), " keeps its present data as ", directory, ".before-mirror."));
+        cat(side.node->name(), " keeps its present data as ", base::join(kept, " and "), "."));
   }
   return sentences;
 }

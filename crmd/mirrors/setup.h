@@ -11,7 +11,7 @@
 
 /// Makes the mirror of `systole service add --mirror`.
 ///
-/// For a command that is killed, the point of no return is the rename of the original directory on
+/// For a command that is killed, the point of no return is the rename of the first directory on
 /// the source node. Before it, every run starts from the beginning, and formats the mirror again.
 /// After it, no run does. A note on the source node tells an unfinished mirror from one that is in
 /// use.
@@ -21,7 +21,10 @@ struct MirrorSide {
   machines::Machine* node = nullptr;
   std::string address{};
   Disk disk{};
-  Directory directory{};
+  std::vector<Directory> directories{};  ///< in the order of MirrorRequest::directories()
+
+  /// All directories as one.
+  Directory total() const;
 };
 
 /// What a survey has found. Its sessions belong to the cluster that was surveyed.

@@ -6,6 +6,7 @@
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/machines/retry.h"
 #include "crmd/mirrors/drbd.h"
+#include "crmd/mirrors/further_directories.h"
 #include "crmd/mirrors/resource_file.h"
 #include "crmd/mirrors/setup.h"
 #include "lib/base/strings.h"
@@ -13,7 +14,6 @@
 namespace systole::crmd::mirrors {
 namespace {
 
-constexpr std::chrono::days kCopyTimeout{7};
 /// Prints a checksum of the first 4 MiB of a disk, and of seven more pieces that are $1 MiB apart.
 constexpr std::string_view kSampleScript = R"(for i in 0 1 2 3 4 5 6 7; do
   dd if="$0" iflag=direct status=none bs=1M count=$((i ? 1 : 4)) skip=$((i * $1)); done | cksum)";
@@ -24,9 +24,10 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
       : setup_(std::move(setup)),
         name_(setup_.request.name),
         directory_(setup_.request.directory),
+        directories_(setup_.request.directories()),
         source_(*setup_.sides[0].node),
         peer_(*setup_.sides[1].node),
-        copy_unit_("systole-mirror-" + name_),
+        copy_unit_(copy_unit(name_)),
         mount_point_("/run/" + copy_unit_),
         primitive_(std::move(primitive)),
         connector_(connector) {}
@@ -40,8 +41,9 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
         step("Connecting the disks.", &MirrorBuilder::connect_disks),
         step(base::cat("Making the ", setup_.request.type, " file system."),
              &MirrorBuilder::make_file_system),
-        step(base::cat("Copying ", directory_, " from ", source_.name(), "."),
-             &MirrorBuilder::copy_data),
+        step(
+            base::cat("Copying ", base::join(directories_, " and "), " from ", source_.name(), "."),
+            &MirrorBuilder::copy_data),
         step(base::cat("Renaming ", directory_, " on ", source_.name(), " to ", setup_.original,
                        "."),
              &MirrorBuilder::keep_original, &MirrorBuilder::return_original)};
@@ -58,9 +60,14 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   machines::Steps handing_over() {
-    machines::Steps steps = {
-        clearing(source_), clearing(peer_),
-        step("Turning DRBD's fencing on.", &MirrorBuilder::connect_with_fencing)};
+    machines::Steps steps;
+    for (machines::Machine* node : {&source_, &peer_}) {
+      for (const std::string& directory : directories_) steps.push_back(clearing(*node, directory));
+    }
+    // The directories of a mirror that is taken back stay until they are known to be the right
+    // ones.
+    steps.insert(setup_.stage == MirrorSetup::Stage::kEmpty ? steps.end() : steps.begin(),
+                 step("Turning DRBD's fencing on.", &MirrorBuilder::connect_with_fencing));
     if (setup_.stage == MirrorSetup::Stage::kEmpty) {
       steps.push_back(step(base::cat("The disks have been used before, so ", peer_.name(),
                                      " gets a complete copy while the service runs."),
@@ -89,21 +96,30 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
                 }};
   }
 
-  machines::Step clearing(machines::Machine& node) {
+  machines::Step clearing(machines::Machine& node, const std::string& directory) {
     const auto self = shared_from_this();
-    const auto is_empty = [self, &node]() -> base::Result<bool> {
-      const auto present = inspect_directory(node, self->directory_);
+    const auto is_empty = [&node, directory]() -> base::Result<bool> {
+      const auto present = inspect_directory(node, directory);
       if (!present) return present.error();
       return !present->has_data;
     };
-    return {base::cat("Renaming ", directory_, " on ", node.name(), "."), is_empty,
-            [self, &node] { return self->clear_directory(node); },
-            [self, &node] { return self->return_directory(node); }};
+    return {base::cat("Renaming ", directory, " on ", node.name(), "."), is_empty,
+            [self, &node, directory] { return self->clear_directory(node, directory); },
+            [self, &node, directory] { return self->return_directory(node, directory); }};
   }
 
   base::Result<void> connect_with_fencing() {
-    const base::Result<void> done = on_both(&MirrorBuilder::turn_fencing_on);
-    return done ? await_connection(source_, name_) : done;
+    base::Result<void> done = on_both(&MirrorBuilder::turn_fencing_on);
+    if (done) done = await_connection(source_, name_);
+    if (!done || setup_.stage == MirrorSetup::Stage::kEmpty) return done;
+    for (machines::Machine* node : {&source_, &peer_}) {
+      if (read_drbd_state(*node, name_).value_or({}).disk != "UpToDate") continue;
+      done = require_requested_directories(*node, setup_.request, device_in(setup_.text));
+      // The next command may be one for another service.
+      if (!done) static_cast<void>(on_both(&MirrorBuilder::tear_down));
+      break;
+    }
+    return done;
   }
 
   machines::Job score_job(const machines::Machine& node,
@@ -136,24 +152,24 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   /// `mv` replaces only an empty directory.
-  base::Result<void> return_directory(machines::Machine& node) {
-    const auto original = originals_.find(&node);
+  base::Result<void> return_directory(machines::Machine& node, const std::string& directory) {
+    const auto original = originals_.find({&node, directory});
     if (original == originals_.end()) return {};
     const auto found = node.list(original->second, machines::Depth::kItself);
     if (!found) return found.error();
     if (found->empty()) return {};
     const auto moved =
-        node.execute({{"mv", "--no-target-directory", "--", original->second, directory_}});
-    return moved ? node.execute({{"sync", "--file-system", "--", directory_}}) : moved;
+        node.execute({{"mv", "--no-target-directory", "--", original->second, directory}});
+    return moved ? node.execute({{"sync", "--file-system", "--", directory}}) : moved;
   }
 
   /// Without the note, a later run would prefer the mirror to the data that the service writes from
   /// now on.
   base::Result<void> return_original() {
-    if (!originals_.contains(&source_)) return {};
-    originals_[&source_] = setup_.original;
+    if (!originals_.contains({&source_, directory_})) return {};
+    originals_[{&source_, directory_}] = setup_.original;
     const base::Result<void> done = write_note();
-    return done ? return_directory(source_) : done;
+    return done ? return_directory(source_, directory_) : done;
   }
 
   /// The note goes last, so that a later run formats whatever a failure leaves behind.
@@ -185,9 +201,12 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   base::Result<void> claim_disks() {
-    base::Result<void> done = require_unused(source_, directory_);
-    // keep_original() takes a directory that is newer than the note for one that has changed.
-    if (done) done = source_.execute({{"mkdir", "-p", "--", directory_}});
+    base::Result<void> done;
+    for (const std::string& directory : directories_) {
+      if (done) done = require_unused(source_, directory);
+      // keep_original() takes a directory that is newer than the note for one that has changed.
+      if (done) done = source_.execute({{"mkdir", "-p", "--", directory}});
+    }
     if (done) done = write_note();
     if (done) done = remove_note(peer_);
     if (done && setup_.is_text_new) done = on_both(&MirrorBuilder::forget_disk);
@@ -287,7 +306,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     const auto observer =
         connector_.connect({0, source_.name(), 1, {{0, setup_.sides[0].address}}});
     cli::Progress progress(true);
-    const std::uint64_t total = setup_.sides[0].directory.bytes;
+    const std::uint64_t total = setup_.sides[0].total().bytes;
     while (observer && !is_done()) {
       const std::string used =
           (*observer)->run({{"df", "--block-size=1", "--output=used", mount_point_}}).value_or("");
@@ -299,16 +318,27 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     }
   }
 
+  base::Result<void> copy_directories() {
+    for (const std::string& directory : directories_) {
+      const bool is_first = directory == directory_;
+      const auto made =
+          is_first
+              ? base::Result<void>()
+              : source_.execute({{"mkdir", "-p", "-m", "700", "--", covered_folder(mount_point_)}});
+      // --archive alone ignores a failure to keep extended attributes.
+      const auto copied =
+          made
+              ? run_copy(source_, name_,
+                         {"cp", "--archive", "--preserve=xattr", "--no-target-directory", "--",
+                          directory, is_first ? mount_point_ : folder_for(mount_point_, directory)})
+              : made.error();
+      if (!copied) return copied.error();
+    }
+    return {};
+  }
+
   base::Result<void> copy_data() {
-    // As a unit, the copy can be stopped by a later run. --archive alone ignores a failure to keep
-    // extended attributes. For other types of unit, an end by SIGTERM counts as success.
-    const machines::Job job{
-        {"systemd-run", "--quiet", "--wait", "--pipe", "--collect", "--service-type=oneshot",
-         "--unit", copy_unit_, "cp", "--archive", "--preserve=xattr", "--no-target-directory", "--",
-         directory_, mount_point_},
-        "",
-        kCopyTimeout};
-    auto copy = std::async(std::launch::async, [&] { return source_.execute(job); });
+    auto copy = std::async(std::launch::async, [this] { return copy_directories(); });
     show_progress(copy);
     base::Result<void> done = copy.get();
     // Unlike umount, sync reports a failed write.
@@ -324,24 +354,28 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   base::Result<void> keep_original() {
-    if (auto unused = require_unused(source_, directory_); !unused) return unused;
-    // The note is from just before the copy.
-    if (auto same = require_unchanged(source_, directory_, note_path(name_)); !same) return same;
-    originals_[&source_] = setup_.original;
+    for (const std::string& directory : directories_) {
+      if (auto unused = require_unused(source_, directory); !unused) return unused;
+      // The note is from just before the copy.
+      if (auto same = require_unchanged(source_, directory, note_path(name_)); !same) return same;
+    }
+    originals_[{&source_, directory_}] = setup_.original;
     return replace_with_empty(source_, directory_, setup_.original);
   }
 
   /// Data below the mount point would be hidden, and could be served by mistake.
-  base::Result<void> clear_directory(machines::Machine& node) {
-    const auto unused = require_unused(node, directory_);
-    const auto original = unused ? name_for_original(node, directory_) : unused.error();
+  base::Result<void> clear_directory(machines::Machine& node, const std::string& directory) {
+    const auto unused = require_unused(node, directory);
+    const auto original = unused ? name_for_original(node, directory) : unused.error();
     if (!original) return original.error();
-    originals_[&node] = *original;
-    return replace_with_empty(node, directory_, *original);
+    originals_[{&node, directory}] = *original;
+    return replace_with_empty(node, directory, *original);
   }
 
   base::Result<void> turn_fencing_on(machines::Machine& node) {
-    auto done = node.execute({{"mkdir", "-p", "--", directory_}});
+    machines::Job make{{"mkdir", "-p", "--"}};
+    make.argv.insert(make.argv.end(), directories_.begin(), directories_.end());
+    auto done = node.execute(make);
     if (done) done = write_resource_file(node, name_, with_fencing(setup_.text, DrbdFencing::kOn));
     return done ? bring_up(node, name_) : done;
   }
@@ -369,7 +403,8 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
 
   MirrorSetup setup_;
   const std::string& name_;
-  const std::string& directory_;
+  const std::string& directory_;  ///< the first one
+  std::vector<std::string> directories_;
   machines::Machine& source_;
   machines::Machine& peer_;
   std::string copy_unit_;
@@ -377,7 +412,8 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   std::string primitive_;
   machines::Connector& connector_;
   bool has_written_disks_ = false;
-  std::map<const machines::Machine*, std::string> originals_;  ///< the new names of the directories
+  /// The new names of the directories, by node and directory.
+  std::map<std::pair<const machines::Machine*, std::string>, std::string> originals_;
 };
 
 }  // namespace

@@ -9,7 +9,12 @@ systole_library(crmd_services
     description.cc
     edit_review.cc
     engine.cc
+    file_copies.cc
+    first_start.cc
     kinds.cc
+    large_file.cc
+    likely_data.cc
+    mirror_directories.cc
     metadata_cache.cc
     needed_files.cc
     node_work.cc
@@ -20,8 +25,10 @@ systole_library(crmd_services
     service.cc
     service_change.cc
     service_index.cc
+    settings_copy.cc
     stopping.cc
     unit_takeover.cc
+    way_back.cc
     wishes.cc
     witness_cover.cc
     words.cc

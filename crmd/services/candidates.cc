@@ -124,6 +124,10 @@ bool is_standby_for(xml::Element configuration, xml::Element top, const std::str
          (mirrored.empty() || std::ranges::count(mirrored, node) > 0);
 }
 
+std::string cannot_run(const std::string& node, const std::string& member) {
+  return base::cat(node, " cannot run ", member, " (");
+}
+
 base::Result<void> validate_candidate(machines::Machine& node, const Candidate& candidate,
                                       Work& work) {
   using State = machines::AgentReport::State;
@@ -137,8 +141,7 @@ base::Result<void> validate_candidate(machines::Machine& node, const Candidate& 
   if (is_invalid && member.is(model::AgentRole::kReach)) {
     work.warnings.insert(base::cat(node.name(), ": ", report->reason, "."));
   } else if (report->state == State::kMissing || (is_sure && can_be_validated(candidate))) {
-    work.objections.insert(
-        base::cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
+    work.objections.insert(base::cat(cannot_run(node.name(), member.id), report->reason, ")"));
   } else if (is_invalid && can_be_validated(candidate)) {
     // Some agents of others refuse parameters with which they run well.
     work.warnings.insert(

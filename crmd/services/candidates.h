@@ -19,4 +19,7 @@ bool is_standby_for(xml::Element configuration, xml::Element top, const std::str
 base::Result<void> validate_candidate(machines::Machine& node, const Candidate& candidate,
                                       Work& work);
 
+/// The beginning of the objection that validate_candidate() has to a member.
+std::string cannot_run(const std::string& node, const std::string& member);
+
 }  // namespace systole::crmd::services

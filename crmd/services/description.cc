@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/services/mirror_directories.h"
 #include "crmd/services/wishes.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
@@ -68,7 +69,7 @@ base::Result<void> set_stateless(Member& member, bool is_stateless) {
 
 Rank rank_of(const Member& member) {
   if (member.is_companion) return Rank::kOfCompanion;
-  if (member.traits().is_mount_agent()) return Rank::kOfMount;
+  if (member.traits().is_mount_agent()) return is_cover(member) ? Rank::kOfCover : Rank::kOfMount;
   if (member.is(AgentRole::kExport)) return Rank::kOfExport;
   if (member.is(AgentRole::kAddress)) return Rank::kOfAddress;
   return member.is(AgentRole::kCheck) ? Rank::kOfCheck : Rank::kOfProgram;

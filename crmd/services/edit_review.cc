@@ -71,14 +71,16 @@ base::Result<void> EditReview::examine(const change::Preview& preview) {
     if (own.candidates.empty()) continue;
     if (auto done = kind->take_over(own); !done) return done;
   }
-  review_standbys(all);
+  review_standbys(all, reach_ != Reach::kOnlyValidation);
   nodes_.ask([&](machines::Machine& node) { return plan_guarding(all, node); });
   return {};
 }
 
 machines::Steps EditReview::steps() const {
-  machines::Steps all = work_.preparations;
+  machines::Steps all = work_.settings;
+  machines::append(all, work_.preparations);
   machines::append(all, work_.interruptions);
+  if (!all.empty()) machines::append(all, work_.restorations);
   machines::append(all, work_.data_moves);
   return all;
 }
@@ -99,6 +101,8 @@ void EditReview::report(change::Preview& preview, change::Review& found) const {
   if (reach_ != Reach::kOnlyValidation) {
     warnings.insert(warnings.end(), work_.announcements.begin(), work_.announcements.end());
     found.interrupts = found.interrupts || !work_.interruptions.empty();
+    for (const std::string& program : work_.stopped)
+      found.interruptions.push_back(base::cat("Stop ", program, ": the cluster takes it over"));
     // The steps take time, and a stop can disturb other services, so the change is planned again
     // after them.
     found.has_work = found.has_work || !work_.interruptions.empty() || !work_.data_moves.empty() ||
@@ -135,6 +139,10 @@ change::Change EditReview::around(change::Change edit) {
   };
   if (!runner_) return edit;
   edit.prepare = [this](const change::Preview& preview) -> base::Result<void> {
+    for (const Work::Offer& offer : work_.offers) {
+      if (!call_.has(change::kYes) && change::confirm(offer.question))
+        work_.settings.push_back(offer.step);
+    }
     machines::Steps all = steps();
     for (machines::Step& step : all) {
       if (!step.take_back) continue;

@@ -180,6 +180,7 @@ void EngineKind::plan_release(const EngineSurvey& survey, const Member& member, 
   }
   if (!stops || !survey.has("running")) return;
   work.announcements.push_back(base::cat("The running copy of ", what, " is stopped first."));
+  work.stopped.push_back(what);
   work.interruptions.push_back(machines::job_step(base::cat("Stopping ", what, "."), node,
                                                   agent_job(member, "stop"),
                                                   start_again(survey.values("running"))));
@@ -215,6 +216,11 @@ base::Result<void> EngineKind::take_over(const Takeover& takeover) const {
     }
   }
   return {};
+}
+
+bool EngineKind::is_running(machines::Machine& node, const Member& member) const {
+  const auto survey = survey_engine(node, member);
+  return survey && survey->has("running");
 }
 
 base::Result<std::vector<Autostart>> EngineKind::autostarts(machines::Machine& node,

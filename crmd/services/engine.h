@@ -59,6 +59,7 @@ struct EngineTakeover {
 
 class EngineKind : public Kind {
  public:
+  bool is_running(machines::Machine& node, const Member& member) const final;
   base::Result<void> take_over(const Takeover& takeover) const final;
   base::Result<std::vector<Autostart>> autostarts(machines::Machine& node,
                                                   const Member& member) const final;

@@ -14,6 +14,7 @@ namespace systole::crmd::services {
 /// The order in which the members of a new service start.
 enum class Rank : std::uint8_t {
   kOfMount,
+  kOfCover,
   kOfExport,
   kOfAddress,
   kOfAgent,
@@ -65,6 +66,10 @@ class Kind {
   virtual base::Result<void> plan(const std::string& service, const Words& words,
                                   Wishes& wishes) const = 0;
 
+  /// Whether the node runs a program of a new service, outside of the cluster.
+  virtual bool is_running(machines::Machine& /*node*/, const Member& /*member*/) const {
+    return false;
+  }
   /// Is called for each member of Completion::after. It refuses a change that breaks the member,
   /// and gives a new member what only the nodes know, such as its timeouts. It changes no machine.
   virtual base::Result<void> complete(const Completion& /*completion*/, Member& /*member*/) const {
@@ -94,6 +99,12 @@ class Kind {
   /// The steps after which a machine that is about to join neither runs nor starts the member.
   virtual base::Result<machines::Steps> prepare_newcomer(machines::Machine& /*node*/,
                                                          const Member& /*member*/) const {
+    return machines::Steps();
+  }
+  /// The steps after which the node runs the member by itself, also after a boot. They run when the
+  /// cluster has stopped and deleted it. Empty if the member needs the cluster.
+  virtual base::Result<machines::Steps> run_without_cluster(machines::Machine& /*node*/,
+                                                            const Member& /*member*/) const {
     return machines::Steps();
   }
 };

@@ -63,13 +63,30 @@ struct Work {
   /// The services that the cluster must have stopped, because their data move.
   std::set<std::string> must_be_stopped;
   std::map<std::string, Origin> origins;  ///< by member
+  /// For each new service: the node that has its data or runs it; empty if there is none.
+  std::map<std::string, std::string> first_nodes;
+  /// The members that the cluster must stop for the steps, with those that follow them.
+  std::set<std::string> paused;
+  /// For the plan: the programs that the steps stop, such as "nginx.service on node1".
+  std::vector<std::string> stopped;
   std::set<std::string> new_mirror_disks;
   std::string new_mirror_files;  ///< their texts
 
   // The lists run in this order, so a service is interrupted only after the rest has succeeded.
+  machines::Steps settings;
   machines::Steps preparations;
   machines::Steps interruptions;
+  /// These change nothing. When they are taken back, they restore what the cluster has stopped.
+  machines::Steps restorations;
   machines::Steps data_moves;
+  machines::Steps after_commit;
+
+  /// A step that joins `settings` only if the user answers its question with yes.
+  struct Offer {
+    std::string question;
+    machines::Step step;
+  };
+  std::vector<Offer> offers;
 };
 
 /// A primitive that a change adds or changes.

@@ -60,6 +60,13 @@ const Member* Service::existing(std::string_view id) const {
   return found == members.end() ? nullptr : &*found;
 }
 
+const Member* Service::first_after_mounts() const {
+  const auto found = std::ranges::find_if(members, [](const Member& each) {
+    return !each.is_companion && !each.traits().is_mount_agent();
+  });
+  return found == members.end() ? nullptr : &*found;
+}
+
 bool Service::is_stateless() const {
   return !members.empty() && std::ranges::all_of(members, [](const Member& each) {
     return each.is_companion ||

@@ -53,6 +53,8 @@ struct Service {
   /// Null if there is none.
   const Member* first(model::AgentRole role) const;
   const Member* existing(std::string_view id) const;
+  /// The member whose stop also stops all others but the mounts; null if there is none.
+  const Member* first_after_mounts() const;
   bool is_stateless() const;
 };
 

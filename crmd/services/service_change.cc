@@ -104,13 +104,20 @@ void object_to_lost_storage(const Difference& difference, const change::Preview&
 
 base::Result<void> ServiceChange::add(xml::Element configuration, Difference difference) {
   review_.nodes().leave_out_voters(configuration);
+  if (!difference.is_removal() && difference.before.form == Service::Form::kAbsent) {
+    review_.work().first_nodes[difference.after.name] =
+        find_running_node(difference.after, review_.nodes());
+  }
   base::Result<void> done = complete_members(
       {difference.before, difference.after, review_.nodes(), review_.work()}, metadata_);
-  if (done) differences_.push_back(std::move(difference));
-  return done;
+  if (!done) return done;
+  first_starts_.add(difference);
+  differences_.push_back(std::move(difference));
+  return {};
 }
 
 base::Result<void> ServiceChange::review_services(change::Preview& preview, change::Review& found) {
+  FirstStarts::hide_constraints(preview);
   if (preview.changes.empty()) return {};
   bool needs_device = false;
   for (const Difference& each : differences_) {
@@ -137,6 +144,7 @@ base::Result<void> ServiceChange::review_services(change::Preview& preview, chan
   auto first = review_early_stops(differences_, source_, preview, found);
   if (!first) return first.error();
   early_stops_ = *std::move(first);
+  std::ranges::copy(review_.work().paused, std::back_inserter(early_stops_));
   if (!review_witness_cover(source_, preview, found)) return {};
   if (!needs_device || !preview.prediction.after.cluster.lacks_fence_device)
     return change::object_to_outages(preview, source_, found);
@@ -153,8 +161,10 @@ change::Change ServiceChange::change() {
     const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
     const auto open = done ? open_differences(configuration, differences_) : done.error();
     base::Result<void> written = open ? write_differences(configuration, *open) : open.error();
-    if (written) cover_by_witness(configuration, *open, is_asked_);
-    return written;
+    if (!written) return written;
+    cover_by_witness(configuration, *open, is_asked_);
+    for (const std::string& id : review_.work().paused) change::remove_temporary(configuration, id);
+    return first_starts_.steer(configuration, *open);
   };
   return review_.around({.request = {.edit = edit},
                          .review = [this](change::Preview& preview, change::Review& found) {
@@ -173,12 +183,21 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
     if (!early_stops_.empty())
       interruptions.insert(interruptions.begin(),
                            early_stop_step(application, early_stops_, differences_, configuration));
-    return prepare(preview);
+    first_starts_.prepare(application, preview);
+    const base::Result<void> done = prepare(preview);
+    if (!done) return done;
+    const base::Result<void> guarded = first_starts_.begin(application, preview);
+    return guarded ? guarded : base::Result<void>(whole.take_back(guarded.error()));
   };
   const auto done = application.run(whole);
   // The errors of the steps and of the commit have their explanation.
   if (!done) return before ? done.error() : review_.runner().explain(done.error());
-  if (before) remove_unused_guards(source_, before->root(), review_);
+  if (before) {
+    if (auto finished = first_starts_.finish(application); !finished) return finished.error();
+    remove_unused_guards(source_, before->root(), review_);
+    if (auto cleared = review_.runner().run(review_.work().after_commit); !cleared)
+      application.add_difference(cleared.error().message);
+  }
   if (application.verdict() != change::Verdict::kRefused) {
     for (const std::string& line : review_.work().last_words) application.say(line);
   }

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "crmd/services/edit_review.h"
+#include "crmd/services/first_start.h"
 #include "crmd/services/metadata_cache.h"
 #include "crmd/services/writing.h"
 
@@ -16,6 +17,7 @@ class ServiceChange {
   ServiceChange(cli::Call& call, const facts::Source& source)
       : source_(source),
         review_(call, source, Reach::kAllNodes),
+        first_starts_(source, review_),
         is_asked_(!call.has(change::kYes)) {}
 
   /// Reads the agents' metadata and asks the nodes, but changes nothing. `configuration` is the one
@@ -36,6 +38,7 @@ class ServiceChange {
 
   const facts::Source& source_;
   EditReview review_;
+  FirstStarts first_starts_;
   MetadataCache metadata_;
   bool is_asked_;  ///< a person confirms the plan
   std::vector<Difference> differences_;

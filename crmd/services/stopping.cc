@@ -2,11 +2,20 @@
 
 #include <algorithm>
 
+#include "crmd/change/temporary.h"
 #include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
 namespace {
+
+/// A copy of the service's data can take days.
+constexpr std::chrono::days kLongestStop{7};
+
+bool is_member(xml::Element configuration, const std::string& id) {
+  const auto resource = change::find_resource(configuration, id);
+  return resource && resource->parent().is("group");
+}
 
 /// Other addresses and checks can go without an order, and without a restart of the members after
 /// them.
@@ -56,8 +65,18 @@ bool is_active_in(const policy::view::View& view, const std::string& id) {
 change::ChangeRequest stopping(std::vector<std::string> ids, std::vector<Difference> differences) {
   return {.edit = [ids = std::move(ids),
                    differences = std::move(differences)](xml::Element configuration) {
-    ServiceIndex index(configuration);
+    std::vector<std::string> services;
     for (const std::string& id : ids) {
+      if (!is_member(configuration, id)) {
+        services.push_back(id);
+      } else if (auto done = change::set_temporary(kLongestStop, id, {{.is_ban = true}})
+                                 .edit(configuration);
+                 !done) {
+        return done;
+      }
+    }
+    ServiceIndex index(configuration);
+    for (const std::string& id : services) {
       const auto disable = [&](xml::Element excerpt) {
         std::ranges::for_each(resources_of(excerpt, id), change::disable_resource);
         return base::Result<void>();
@@ -117,6 +136,7 @@ machines::Step early_stop_step(change::Application& application,
   };
   const auto restore = [ids, differences, before](xml::Element configuration) {
     for (const std::string& id : ids) {
+      change::remove_temporary(configuration, id);
       for (const xml::Element earlier : resources_of(before, id))
         restore_roles(configuration, earlier);
     }

@@ -13,7 +13,8 @@ namespace systole::crmd::services {
 
 bool is_active_in(const policy::view::View& view, const std::string& id);
 
-/// Stops members, and services with their companions. It also removes the relations that
+/// Stops members, and services with their companions. A member gets a temporary ban, so that the
+/// status shows its service as down if the command dies. It also removes the relations that
 /// `differences` remove, so that a service which no longer depends on them keeps running.
 change::ChangeRequest stopping(std::vector<std::string> ids,
                                std::vector<Difference> differences = {});

@@ -56,6 +56,7 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
       add(starter.unit, may_stop(name) && std::ranges::all_of(starter.parts, may_stop));
     }
     if (stops || machines::is_enabled_unit_or_script(report.unit)) add(name, stops);
+    if (stops) work.stopped.push_back(base::cat(name, " on ", node.name()));
     interrupts = interrupts || stops;
   }
   if (!disabled.empty() && work.objections.empty() && !takeover.is_forced) {

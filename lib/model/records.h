@@ -14,6 +14,8 @@ inline constexpr std::string_view kDrbdBanPrefix = "drbd-fence-by-";
 
 /// The ids of the constraints and attribute sets that last only as long as a command.
 inline constexpr std::string_view kTemporaryPrefix = "systole-temporary-";
+/// The client that removes such a constraint after the first start of a service.
+inline constexpr std::string_view kPlacementClient = "systole placement";
 
 /// A property set with the last drill, and the names of its values.
 inline constexpr std::string_view kDrillSet = "systole-drill-1";

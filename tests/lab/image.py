@@ -37,12 +37,15 @@ MIRROR_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3",
                    "openssh-server", "openssh-client", "socat", "e2fsprogs", "dmsetup", "drbd-utils")
 ENGINE_PACKAGES = (*MIRROR_PACKAGES, "docker.io", "docker-compose", "busybox-static", "libvirt-daemon-system", "libvirt-clients",
                    "qemu-system-x86")
+APPLICATION_PACKAGES = (*MIRROR_PACKAGES, "curl", "apache2", "libapache2-mod-php", "php-mysql", "mariadb-server", "postfix",
+                        "dovecot-imapd", "samba", "smbclient", "redis-server", "prometheus")
 # For the mail recipe and the soak. The host runs the etcd and the IPMI simulator of this disk.
 YEAR_PACKAGES = (*MIRROR_PACKAGES, "postgresql", "cyrus-imapd", "sasl2-bin", "libsasl2-modules", "fence-agents", "ipmitool",
                  "openipmi", "etcd-server")
 # The packages of each kind of disk.
 KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES,
-         "lab-mirror": (*MIRROR_PACKAGES, "etcd-server", "xfsprogs"), "lab-engines": ENGINE_PACKAGES, "lab-year": YEAR_PACKAGES}
+         "lab-mirror": (*MIRROR_PACKAGES, "etcd-server", "xfsprogs"), "lab-engines": ENGINE_PACKAGES, "lab-year": YEAR_PACKAGES,
+         "lab-applications": APPLICATION_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g",
              "libyaml-cpp0.7")

@@ -43,6 +43,20 @@ if [ -d /etc/postgresql ]; then
     mkdir -p /var/log/nginx /var/log/crmsh
     install -d -m 1775 -g postgres /var/log/postgresql
 fi
+if [ -d /etc/prometheus ]; then
+    if [ ! -e /etc/lab-has-booted ]; then
+        # With init scripts, enabling a unit takes half a minute on these machines.
+        rm /etc/init.d/*
+        # MariaDB would reserve more addresses than user-mode Linux has.
+        printf '[mysqld]\ninnodb_buffer_pool_size_max = 128M\n' >/etc/mysql/conf.d/lab.cnf
+        systemctl --root=/ --quiet disable apache2 dovecot mariadb nmbd postfix prometheus redis-server samba-ad-dc smbd
+        touch /etc/lab-has-booted
+    fi
+    mkdir -p /var/log/{apache2,samba}
+    # The lab's /var/log gives new files to root.
+    install -d -m 777 /var/log/redis
+    install -m 666 /dev/null /var/log/redis/redis-server.log
+fi
 
 unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service e2scrub_reap.service
     {exim4,saslauthd,cron}.service exim4-base.timer)

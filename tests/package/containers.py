@@ -111,6 +111,8 @@ def objections(site: rack.Rack) -> None:
     expect_exit(first, f"{ADD} app --unit app", 3, "--compose")
     expect_exit(first, f"systemctl start app && {ADD} app --compose {FILE}", 3, "systemctl disable --now app.service")
     first.run("systemctl stop app && touch /srv/app/.env")
+    expect_exit(first, f"{ADD} app --compose {FILE} --dry-run || true", 0, "node2 gets /srv/app/.env")
+    site.nodes[1].run("echo A=1 >/srv/app/.env")
     expect_exit(first, f"{ADD} app --compose {FILE}", 3, "systole sync /srv/app/.env")
     first.run("systole sync /srv/app/.env --yes")
     expect_exit(first, f"{ADD} db --compose /srv/db/compose.yml", 3, "volume rows", "/srv/db/logs", "lacks /etc/absent")

@@ -232,7 +232,7 @@ def one_definition(site: rack.Rack) -> None:
     expect_exit(first, "systole undo --dry-run || true", 0, "wiki-prefers")
     engines.cut_power(site, qemu("wiki"), qemu("other"), "true")
     expect_exit(second, "virsh domblklist wiki", 0, "wiki.top")
-    expect_exit(second, "virsh setmem wiki 15M --config && systole sync wiki --yes", 0, "Defining the guest wiki on node1")
+    expect_exit(second, "virsh setmem wiki 15M --config && systole sync wiki --yes", 0, "There is nothing to copy")
 
 
 def added_again(site: rack.Rack) -> None:

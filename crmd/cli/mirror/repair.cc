@@ -104,7 +104,7 @@ class Repair {
     constexpr int kLevels = 2;
     const auto mount = mirrors::find_mount(*keeper_, mirrors::device_in(text_));
     if (!mount) return {};
-    return mirrors::require_same_ids(*keeper_, target_, mount->directory, kLevels);
+    return mirrors::require_same_ids(*keeper_, target_, {mount->directory}, kLevels);
   }
 
   std::string replacement_text() const {

@@ -2,6 +2,7 @@
 
 #include "crmd/machines/unit_guards.h"
 #include "crmd/services/description.h"
+#include "crmd/services/mirror_directories.h"
 #include "crmd/services/service_change.h"
 #include "crmd/services/stopping.h"
 #include "lib/base/strings.h"
@@ -71,6 +72,8 @@ base::Result<int> change_service(cli::Call& call, change::Application& applicati
 
 base::Result<int> remove_service(cli::Call& call, change::Application& application,
                                  const std::string& name) {
+  if (const auto node = call.value(kKeepOn))
+    return services::make_plain_service(call, application, name, *node);
   const auto cib = application.source().read_cib();
   if (!cib) return cib.error();
   const xml::Element before = cib->document.root().first_child("configuration");
@@ -86,14 +89,25 @@ base::Result<int> remove_service(cli::Call& call, change::Application& applicati
           "The mirror keeps its data. The same 'service add' brings them back",
           mirror->identity() == name ? "" : ", with the old name " + mirror->identity(), "."));
     }
+    if (const auto emptied = services::mirrored_directories(*present); !emptied.empty()) {
+      preview.warnings.push_back(base::cat(base::join(emptied, " and "),
+                                           " will be empty on all nodes. To go on with the ",
+                                           "data on one server, add --keep-on NODE."));
+    }
     services::object_to_running(preview, name, found);
     return change::object_to_outages(preview, application.source(), found);
   };
   const auto erase = [&](xml::Element configuration) {
     return services::write_differences(configuration, {{*present, {name}}});
   };
-  const auto stopped = application.run(
-      {.request = services::stopping({name}), .review = review, .must_settle = true});
+  const auto prepare = [](const change::Preview&) {
+    machines::survive_lost_terminal();
+    return base::Result<void>();
+  };
+  const auto stopped = application.run({.request = services::stopping({name}),
+                                        .review = review,
+                                        .prepare = prepare,
+                                        .must_settle = true});
   if (!stopped) return stopped.error();
   if (!*stopped) return application.finish();
   const auto erased = application.run({.request = {.edit = erase}, .review = review});

@@ -13,6 +13,9 @@ inline constexpr cli::CommandOption kRemove{
 inline constexpr cli::CommandOption kIndependentOf{
     "independent-of", 0, "SERVICE", "End --with, --apart-from and --after for\nthat service"};
 
+inline constexpr cli::CommandOption kKeepOn{
+    "keep-on", 0, "NODE", "Go on without the cluster on this node,\nwith the current data"};
+
 base::Result<int> add_service(cli::Call& call, change::Application& application,
                               const std::string& name);
 base::Result<int> change_service(cli::Call& call, change::Application& application,

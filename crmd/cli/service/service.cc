@@ -23,7 +23,9 @@ constexpr std::string_view kAddIntroduction =
     "agents, units. The options for members may be repeated. Each member gets a monitor and the\n"
     "timeouts that it needs. The command checks that all nodes can run the members, and objects "
     "if\n"
-    "anything but the cluster would still start one. If it fails, it takes its steps back.\n"
+    "anything but the cluster would still start one. The service starts on the node that ran\n"
+    "it, and the other nodes get the settings that they lack. If the command or the first start\n"
+    "fails, the command takes its steps back.\n"
     "\n"
     "A service with --stateless needs no fence device and no quorum, and does not wait for a\n"
     "fencing. It can run twice during a split of the network, so it cannot have mounts.";
@@ -58,11 +60,15 @@ constexpr std::string_view kChangeHelp =
     "The exit status and the JSON are those of 'systole apply'.";
 
 constexpr std::string_view kRemoveHelp =
-    "Stops a service, and then deletes it with its constraints. Its data stay.\n"
+    "Stops a service, and then deletes it with its constraints. Its data stay on its mirror.\n"
+    "With --keep-on, they are copied back into their directories on that node, which then runs\n"
+    "the units, projects and guests without the cluster.\n"
     "\n"
-    "Example:\n"
+    "Examples:\n"
     "  Remove the web server:\n"
     "    systole service remove web\n"
+    "  Turn the database back into a plain service:\n"
+    "    systole service remove db --keep-on node1\n"
     "\n"
     "The exit status and the JSON are those of 'systole apply'.";
 
@@ -107,13 +113,23 @@ std::vector<cli::CommandOption> own_options(std::string_view action) {
     if (action == "add" || action == "change") options.push_back(word.option);
   }
   if (action == "change") options.insert(options.end(), {kRemove, kIndependentOf});
+  if (action == "remove") options.push_back(kKeepOn);
   return options;
 }
 
-std::vector<cli::CommandOption> options_of(std::string_view action) {
-  std::vector<cli::CommandOption> options = own_options(action);
+std::vector<cli::CommandOption> options_of_any_action() {
+  std::vector<cli::CommandOption> options = own_options("change");
+  options.push_back(kKeepOn);
+  return options;
+}
+
+std::vector<cli::CommandOption> with_common_options(std::vector<cli::CommandOption> options) {
   options.push_back(machines::kSshUser);
   return change::with_verb_options(std::move(options));
+}
+
+std::vector<cli::CommandOption> options_of(std::string_view action) {
+  return with_common_options(own_options(action));
 }
 
 base::Result<int> run_service(cli::Call& call) {
@@ -127,7 +143,7 @@ base::Result<int> run_service(cli::Call& call) {
         base::Errc::kUsage,
         "say 'list', or 'add', 'change', 'guard', 'show' or 'remove', and the name of the service"};
   }
-  for (const cli::CommandOption& option : own_options("change")) {
+  for (const cli::CommandOption& option : options_of_any_action()) {
     if (!call.has(option) ||
         std::ranges::count(own_options(action), option.name, &cli::CommandOption::name) > 0)
       continue;
@@ -151,7 +167,7 @@ cli::Command command() {
       .summary = "add, change, show or remove a service with its addresses and disks",
       .usage = "add|change|guard|list|show|remove [NAME]",
       .max_arguments = 2,
-      .options = options_of("change"),
+      .options = with_common_options(options_of_any_action()),
       .help = kServiceHelp,
       .run = run_service,
       .actions = {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "crmd/cli/sync/copies.h"
 #include "crmd/cli/sync/hosts_file.h"
+#include "crmd/cli/sync/options.h"
 #include "crmd/machines/witness_files.h"
 #include "crmd/observer/core/paths.h"
 #include "crmd/observer/request.h"
@@ -43,7 +43,10 @@ struct ServiceNodes {
 class ServiceSync {
  public:
   ServiceSync(cli::Call& call, machines::Runner& runner, const ServiceNodes& nodes)
-      : call_(call), runner_(runner), nodes_(nodes), copies_(call, runner, *nodes.source) {}
+      : call_(call),
+        runner_(runner),
+        nodes_(nodes),
+        copies_(*nodes.source, copy_options(call, runner)) {}
 
   Result<int> run() {
     runner_.say(
@@ -114,7 +117,7 @@ class ServiceSync {
       return machines::lies_in(path, mount) || (!is_folder && machines::lies_in(mount, path));
     };
     Result<void> safe =
-        call_.has(change::kForce) || is_folder ? Result<void>() : check_shareable(path);
+        call_.has(change::kForce) || is_folder ? Result<void>() : services::check_shareable(path);
     if (path != observer::normal_path(path) || machines::is_witness_path(path) ||
         std::ranges::any_of(nodes_.cluster.mounts, holds_data))
       safe = {Errc::kUnsafe, cat(path, " differs, but cannot be copied safely")};
@@ -163,7 +166,7 @@ class ServiceSync {
   cli::Call& call_;
   machines::Runner& runner_;
   const ServiceNodes& nodes_;
-  Copies copies_;
+  services::FileCopies copies_;
   machines::Steps further_steps_;
   std::set<std::string> listed_;
 };

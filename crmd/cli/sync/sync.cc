@@ -2,7 +2,7 @@
 #include <filesystem>
 
 #include "crmd/change/application.h"
-#include "crmd/cli/sync/copies.h"
+#include "crmd/cli/sync/options.h"
 #include "crmd/cli/sync/service_sync.h"
 #include "crmd/machines/corosync_key.h"
 #include "crmd/machines/running_cluster.h"
@@ -70,7 +70,7 @@ Result<machines::WatchedPaths> named_paths(const cli::Call& call) {
   }
   if (call.has(change::kForce) || call.has(kForget)) return paths;
   for (const std::string& path : paths) {
-    if (auto shareable = check_shareable(path); !shareable) return shareable.error();
+    if (auto shareable = services::check_shareable(path); !shareable) return shareable.error();
   }
   return paths;
 }
@@ -90,7 +90,7 @@ Result<void> check_outside_data(Machine& node, const machines::WatchedPaths& pat
   return {};
 }
 
-Result<void> compare_all(Copies& work, const std::vector<Machine*>& all,
+Result<void> compare_all(services::FileCopies& work, const std::vector<Machine*>& all,
                          const machines::WatchedPaths& paths) {
   if (auto safe = check_outside_data(*all.back(), paths); !safe) return safe;
   for (const std::string& path : paths) {
@@ -116,7 +116,7 @@ Result<void> compare_all(Copies& work, const std::vector<Machine*>& all,
 }
 
 /// Corosync must load its key if that is copied now, or was copied by a run that then failed.
-Result<machines::Steps> plan_copies(Copies& work, const std::vector<Machine*>& all,
+Result<machines::Steps> plan_copies(services::FileCopies& work, const std::vector<Machine*>& all,
                                     const machines::WatchedPaths& compared,
                                     const std::string& key) {
   const bool covers_key =
@@ -162,7 +162,7 @@ Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
   if (!watched) return watched.error();
   if (paths->empty() && (call.has(kForget) || watched->empty()))
     return {Errc::kUsage, "name a path or a service"};
-  Copies work(call, runner, *all->back());
+  services::FileCopies work(*all->back(), copy_options(call, runner));
   machines::WatchedPaths compared;
   if (call.has(kForget)) {
     std::erase_if(*watched, [&](const std::string& path) { return paths->contains(path); });
@@ -170,7 +170,7 @@ Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
     compared = paths->empty() ? *watched : *paths;
     // An earlier release may have put an account database on the list.
     for (const std::string& path : compared) {
-      if (auto safe = check_no_accounts(path); !safe && !call.has(change::kForce))
+      if (auto safe = services::check_no_accounts(path); !safe && !call.has(change::kForce))
         return safe.error();
     }
     if (auto done = compare_all(work, *all, compared); !done) return done.error();

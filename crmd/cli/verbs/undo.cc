@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "crmd/change/application.h"
+#include "crmd/services/way_back.h"
 #include "lib/base/strings.h"
 #include "lib/history/event_text.h"
 #include "lib/model/records.h"
@@ -48,7 +49,7 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
   for (auto event = events->rbegin(); event != events->rend(); ++event) {
     const auto* change = event->as<history::ConfigurationChange>();
     if (change == nullptr || change->client == "crmd" || change->client == "systole drill" ||
-        is_record_of_guest(*change))
+        change->client == model::kPlacementClient || is_record_of_guest(*change))
       continue;
     if (change->client == call.program()) return std::string();
     if (!is_temporary(*change)) return change->version;
@@ -95,6 +96,7 @@ Result<int> run_undo(cli::Call& call) {
     } else {
       review_origin(source, *version, preview, found);
     }
+    services::object_to_emptied_directories(preview, found);
     change::object_to_unordered_stops(preview, "use systole service remove", found);
     return change::object_to_outages(preview, source, found);
   };

@@ -197,7 +197,11 @@ base::Result<void> compare_with_file(const cli::Call& call, const change::Invoca
 
 /// A revert, a standby and a move are ways out of trouble, and do not wait for the nodes.
 change::Change validated(EditReview& review, const change::ChangeRequest& request) {
-  return request.file.empty() ? change::Change{request} : review.around({request});
+  if (!request.file.empty()) return review.around({request});
+  return {request, [](change::Preview& preview, change::Review& found) {
+            object_to_emptied_directories(preview, found);
+            return base::Result<void>();
+          }};
 }
 
 }  // namespace

@@ -101,6 +101,14 @@ class ComposeKind final : public EngineKind {
     return needed;
   }
 
+  base::Result<machines::Steps> run_without_cluster(machines::Machine& node,
+                                                    const Member& member) const override {
+    return machines::Steps{
+        machines::job_step(base::cat("Starting ", title(member), " on ", node.name(),
+                                     " with its own restart policies."),
+                           node, agent_job(member, "run-alone", member.parameters))};
+  }
+
  private:
   std::string title(const Member& member) const override {
     return "the project " + member.identity();

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/drbd.h"
 #include "crmd/mirrors/resource_file.h"
 #include "crmd/mirrors/setup.h"
 #include "crmd/services/kind.h"
+#include "crmd/services/mirror_directories.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
 
@@ -62,30 +64,31 @@ std::vector<std::string> names_in(const std::string& list) {
   return {names.begin(), names.end()};
 }
 
-/// The first mount of the service, if it is on DRBD; otherwise null.
-const Member* mirrored_mount(const Service& service) {
-  const Member* mount = service.first(model::AgentRole::kMount);
-  return mount != nullptr && mount->parameter("device").starts_with("/dev/drbd") ? mount : nullptr;
+base::Result<mirrors::MirrorRequest> request_of(const Completion& completion,
+                                                const Member& member) {
+  // The mirror of a renamed service has kept its name.
+  auto request = mirrors::parse_mirror_words(
+      member.is_new ? completion.after.name : member.identity(), names_in(member.note("words")));
+  if (!request) return request;
+  request->planned_files = completion.work.new_mirror_files;
+  request->from = member.note("from");
+  request->nodes = names_in(member.note("nodes"));
+  request->running_on = completion.work.first_nodes[completion.after.name];
+  return request;
 }
 
 base::Result<mirrors::MirrorSetup> survey_wanted_mirror(const Completion& completion,
                                                         const Member& member) {
-  // The mirror of a renamed service has kept its name.
-  auto request = mirrors::parse_mirror(member.is_new ? completion.after.name : member.identity(),
-                                       member.note("word"));
+  auto request = request_of(completion, member);
   const auto cluster = request ? completion.nodes.cluster() : request.error();
   if (!cluster) return cluster.error();
-  request->planned_files = completion.work.new_mirror_files;
-  request->from = member.note("from");
-  request->nodes = names_in(member.note("nodes"));
   return mirrors::survey_mirror(**cluster, *std::move(request), !member.is_new);
 }
 
 /// The words must not seem to have changed a mirror that stays as it is.
 base::Result<void> check_existing_mirror(const Completion& completion, const Member& member) {
   const Member* mount = mirrored_mount(completion.before);
-  const std::string word = member.note("word");
-  const auto request = mirrors::parse_mirror(completion.after.name, word);
+  const auto request = request_of(completion, member);
   if (!request) return {};
   const std::vector<std::string> nodes =
       names_in(base::to_lower(completion.before.existing(member.id)->note("nodes")));
@@ -96,6 +99,7 @@ base::Result<void> check_existing_mirror(const Completion& completion, const Mem
             "the directory, the type and the nodes of a mirror cannot be changed; see systole "
             "mirror --help"};
   }
+  if (auto planned = plan_added_directories(completion, *request); !planned) return planned;
   if (!completion.nodes.is_local() || request->disks == mount->parameter("device") ||
       request->disks == member.note("disk"))
     return {};
@@ -103,6 +107,22 @@ base::Result<void> check_existing_mirror(const Completion& completion, const Mem
   const auto setup = survey_wanted_mirror(completion, member);
   if (!setup && setup.error().code == base::Errc::kExists) return setup.error();
   return {};
+}
+
+/// Empty if only the cluster can tell which copy of an earlier mirror is current.
+std::string first_node_of(const mirrors::MirrorSetup& setup, Nodes& nodes) {
+  machines::Machine& source = *setup.sides[0].node;
+  if (!setup.uuid.empty()) return source.name();
+  // A command that is interrupted just before its commit leaves the copies connected.
+  if (!mirrors::read_drbd_state(source, setup.request.name).value_or({}).is_in_sync()) return "";
+  const auto cluster = nodes.cluster();
+  const auto node = !cluster                     ? cluster.error()
+                    : setup.request.from.empty() ? (*cluster)->own_session()
+                                                 : (*cluster)->session(setup.request.from);
+  const auto is_chosen = [&](const mirrors::MirrorSide& side) {
+    return node && side.node == *node;
+  };
+  return std::ranges::any_of(setup.sides, is_chosen) ? (*node)->name() : "";
 }
 
 base::Result<void> complete_new_mirror(const Completion& completion, Member& member) {
@@ -120,20 +140,18 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
   work.new_mirror_files += setup->text;
   member.parameters = mirrors::native_parameters(completion.after.name, setup->request.nodes);
   member.notes["nodes"] = base::join(setup->request.nodes, " ");
+  const std::vector<std::string> directories = setup->request.directories();
+  if (auto free = require_new_mounts(completion.after, directories); !free) return free;
+  const bool is_empty = setup->stage == mirrors::MirrorSetup::Stage::kEmpty;
+  work.first_nodes[completion.after.name] = first_node_of(*setup, completion.nodes);
   for (Member& mount : completion.after.members) {
-    if (!mount.traits().is_mount_agent() || mount.identity() != setup->request.directory) continue;
-    if (!mount.is_new)
-      return {base::Errc::kUsage,
-              base::cat("a mirror cannot take the place of ", mount.id,
-                        "; first remove that, and copy its data to the directory")};
+    if (!mount.traits().is_mount_agent() || std::ranges::count(directories, mount.identity()) == 0)
+      continue;
     mount.parameters.insert(
         {{"device", mirrors::device_in(setup->text)}, {"fstype", setup->request.type}});
-    if (setup->stage == mirrors::MirrorSetup::Stage::kEmpty)
-      mount.notes["filled-from"] = setup->sides[0].node->name();
+    if (is_empty) mount.notes["filled-from"] = setup->sides[0].node->name();
   }
-  for (const std::string& link : setup->outward_links)
-    work.objections.insert(
-        base::cat(link, " leads out of the mirror, so a failover would lack the data there"));
+  object_to_outward_links(setup->outward_links, work);
   if (setup->has_one_copy) {
     const mirrors::Disk& copy = setup->sides[0].disk;
     work.objections.insert(
@@ -157,7 +175,8 @@ class MirrorKind final : public Kind {
            "names differ, write NODE=DISK,NODE=DISK for DISK. It copies the directory's data, by\n"
            "default from this node, and keeps the original as DIRECTORY.before-mirror. It never\n"
            "erases a disk, and takes the disks of an earlier mirror back with their data. After\n"
-           "an interruption, run it again.\n";
+           "an interruption, run it again. --mirror DIRECTORY puts a further directory on the\n"
+           "same mirror, also later.\n";
   }
   bool runs(const ocf::AgentName& agent) const override {
     return model::traits_of(agent).is(model::AgentRole::kMirror);
@@ -184,22 +203,24 @@ class MirrorKind final : public Kind {
         member.note("disk").empty() ? mount->parameter("device") : member.note("disk");
     const std::string type = mount->parameter("fstype");
     words.add(kMirror, base::cat(disk, ",", mount->identity(), type == "ext4" ? "" : "," + type));
+    for (const std::string& directory : mirrored_directories(service)) {
+      if (directory != mount->identity()) words.add(kMirror, directory);
+    }
     words.add(kOn, member.note("on"));
   }
 
   base::Result<void> plan(const std::string& service, const Words& words,
                           Wishes& wishes) const override {
     if (!words.has(kMirror) && !words.has(kFrom) && !words.has(kOn)) return {};
-    if (words.values(kMirror).size() != 1)
-      return {base::Errc::kUsage, "give one --mirror; --from and --on need it"};
-    const auto request = mirrors::parse_mirror(service, words.value(kMirror));
+    if (!words.has(kMirror)) return {base::Errc::kUsage, "give --mirror; --from and --on need it"};
+    const auto request = mirrors::parse_mirror_words(service, words.values(kMirror));
     if (!request) return request.error();
-    wishes.push_back(
-        {"mount", own_agent("filesystem"), Rank::kOfMount, {{"directory", request->directory}}});
+    std::ranges::move(mount_wishes(*request), std::back_inserter(wishes));
     wishes.push_back({.label = "drbd",
                       .agent = mirrors::native_agent(),
                       .rank = Rank::kOfCompanion,
-                      .notes = {{"word", words.value(kMirror)}, {"from", words.value(kFrom)}}});
+                      .notes = {{"words", base::join(words.values(kMirror), " ")},
+                                {"from", words.value(kFrom)}}});
     if (request->names_each_disk()) wishes.back().notes["nodes"] = base::join(request->nodes, " ");
     if (words.has(kOn)) wishes.back().notes["nodes"] = base::join(words.values(kOn), " ");
     return {};

@@ -12,6 +12,22 @@ namespace {
 constexpr Word kMount{
     {"mount", 'm', "DEVICE,DIRECTORY,TYPE", "Mount a file system; mount options may follow"}};
 
+std::string options_of(const Member& mount) {
+  return mount.parameter("options").empty() ? "defaults" : mount.parameter("options");
+}
+
+/// If the change is taken back after its commit, the programs must not start on the mount point.
+void plan_remount(machines::Machine& node, const Member& mount, Work& work) {
+  const machines::Job is_mounted{{"mountpoint", "--quiet", "--", mount.identity()}};
+  if (!node.execute(is_mounted)) return;
+  const machines::Job again{{"mount", "-t", mount.parameter("fstype"), "-o", options_of(mount),
+                             "--", mount.parameter("device"), mount.identity()}};
+  work.restorations.push_back(machines::closing_take_back([&node, is_mounted, again] {
+    return node.execute(is_mounted) ? base::Result<void>() : node.execute(again);
+  }));
+  work.restorations.back().guards_earlier_steps = true;
+}
+
 class MountKind final : public Kind {
  public:
   std::vector<Word> words() const override { return {kMount}; }
@@ -52,6 +68,7 @@ class MountKind final : public Kind {
       const auto origin = machines::UnitSurvey(node, {}).find_boot_mount(
           {member.agent, member.id, member.parameters});
       if (!origin) return origin.error();
+      if (!candidate.is_managed) plan_remount(node, member, takeover.work);
       if (origin->empty()) return {};
       takeover.work.objections.insert(
           base::cat(*origin, " on ", node.name(), " also mounts the device or directory of ",
@@ -64,6 +81,19 @@ class MountKind final : public Kind {
   base::Result<NeededFiles> files(machines::Machine& /*node*/,
                                   const Member& /*member*/) const override {
     return NeededFiles();
+  }
+
+  base::Result<machines::Steps> run_without_cluster(machines::Machine& node,
+                                                    const Member& member) const override {
+    const std::string line = base::cat(member.parameter("device"), " ", member.identity(), " ",
+                                       member.parameter("fstype"), " ", options_of(member), " 0 0");
+    if (member.is_opaque || base::split(line, " \t\n").size() != 6)
+      return {base::Errc::kUsage, base::cat(member.id, " cannot become a line of /etc/fstab")};
+    constexpr const char* kScript =
+        R"(printf '\n%s\n' "$0" >>/etc/fstab && systemctl daemon-reload && mount -- "$1")";
+    return machines::Steps{
+        machines::job_step(base::cat("Adding \"", line, "\" to /etc/fstab on ", node.name(), "."),
+                           node, {{"sh", "-c", kScript, line, member.identity()}})};
   }
 };
 

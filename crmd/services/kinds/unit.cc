@@ -164,6 +164,10 @@ class UnitKind final : public Kind {
     return {};
   }
 
+  bool is_running(machines::Machine& node, const Member& member) const override {
+    return machines::UnitSurvey(node, {}).show(ocf::unit_name(member.agent.type)).is_active();
+  }
+
   base::Result<void> complete(const Completion& completion, Member& member) const override {
     if (!member.is_new) return {};
     const std::string name = ocf::unit_name(member.agent.type);
@@ -208,6 +212,29 @@ class UnitKind final : public Kind {
         found->can_reload ? "systemctl reload " + base::shell_quote(name) : restart,
         found->packaged_unit);
     return needed;
+  }
+
+  base::Result<machines::Steps> run_without_cluster(machines::Machine& node,
+                                                    const Member& member) const override {
+    const std::string name = ocf::unit_name(member.agent.type);
+    machines::UnitSurvey survey(node, {});
+    const machines::Unit& unit = survey.show(name);
+    machines::Job enable{{"systemctl", "enable", "--", name}};
+    machines::Job remove{{"rm", "-f", "--"}};
+    for (const std::string& trigger : unit.related("TriggeredBy")) {
+      const std::string drop_in = machines::trigger_drop_in(unit.id(), trigger).path;
+      if (!node.execute({{"test", "-e", drop_in}})) continue;
+      enable.argv.push_back(trigger);
+      remove.argv.push_back(drop_in);
+    }
+    machines::Job start = enable;
+    start.argv[1] = "start";
+    start.timeout = unit.needed_timeout("start").value_or(start.timeout);
+    return machines::Steps{
+        machines::job_step("", node, remove),
+        machines::job_step(base::cat("Enabling and starting ", name, " on ", node.name(), "."),
+                           node, enable),
+        machines::job_step("", node, start)};
   }
 };
 

@@ -172,6 +172,15 @@ class VmKind final : public EngineKind {
                         .installed_with = "/etc/libvirt/qemu"}};
   }
 
+  base::Result<machines::Steps> run_without_cluster(machines::Machine& node,
+                                                    const Member& member) const override {
+    return machines::Steps{
+        machines::job_step(base::cat("Starting ", title(member), " on ", node.name(),
+                                     ", and turning its autostart on."),
+                           node, virsh_job("autostart", member.identity())),
+        machines::job_step("", node, virsh_job("start", member.identity()))};
+  }
+
  private:
   std::string title(const Member& member) const override {
     return "the guest " + member.identity();

@@ -36,6 +36,13 @@ observer::Inventory inventory_of(const Host& host, const Host& source) {
 machines::JobResult fake_observer(const Process& process) {
   if (process.host.memory.contains("no observer")) return exited(127);
   if (process.has("refresh")) return printed();
+  if (process.has("defaults")) {
+    std::string paths;
+    for (const std::string_view path : base::split(process.input, "\n")) {
+      if (process.host.text(std::string(path)) == "as packaged") paths += base::cat(path, "\n");
+    }
+    return printed(paths);
+  }
   const auto request = observer::parse_request(process.input);
   if (!request) return exited(65);
   if (process.has("describe")) {

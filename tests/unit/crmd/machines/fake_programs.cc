@@ -121,7 +121,9 @@ JobResult fake_rm(const Process& process) {
 }
 
 JobResult fake_mkdir(const Process& process) {
-  process.host.put({{process.argv.back(), machines::FileInfo::Kind::kFolder, 0755}});
+  for (const std::string& word : process.argv) {
+    if (word.starts_with('/')) process.host.put({{word, machines::FileInfo::Kind::kFolder, 0755}});
+  }
   return printed();
 }
 
@@ -183,11 +185,11 @@ Programs all_programs() {
     return printed(process.host.memory.contains("one processor") ? "1" : "2");
   };
   all["stat"] = [](const Process&) { return printed("@2"); };
-  for (const char* name :
-       {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp", "dpkg-query"}) {
+  for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
+                           "dpkg-query", "date"}) {
     all[name] = [](const Process&) { return printed(); };
   }
-  for (const char* name : {"systemd-detect-virt", "blkid"})
+  for (const char* name : {"systemd-detect-virt", "blkid", "mountpoint"})
     all[name] = [](const Process&) { return exited(2); };
   all.merge(cluster_programs());
   all.merge(storage_programs());

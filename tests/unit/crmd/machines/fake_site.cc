@@ -169,8 +169,8 @@ Result<std::string> FakeSite::agent_metadata(const ocf::AgentName& agent) {
   if (agent.standard == "systemd") return Site::agent_metadata(agent);
   std::string text =
       cat("<resource-agent name='", agent.type, "'><version>1.1</version><parameters>");
-  for (const std::string_view name :
-       base::split("device devices directory fstype ip nodes plug power_timeout resource", " ")) {
+  for (const std::string_view name : base::split(
+           "device devices directory fstype ip nodes options plug power_timeout resource", " ")) {
     text += cat("<parameter name='", name, "'><content type='string'/></parameter>");
   }
   return text +

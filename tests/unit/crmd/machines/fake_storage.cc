@@ -109,8 +109,9 @@ JobResult fake_mount(const Process& process) {
 
 /// The copy of a directory to the mirror.
 JobResult fake_systemd_run(const Process& process) {
-  EXPECT_EQ(process.host.recall("mounted"), process.argv.back());
-  std::string data;
+  const std::string mounted = process.host.recall("mounted");
+  EXPECT_TRUE(!mounted.empty() && process.argv.back().starts_with(mounted));
+  std::string data = mounted == process.argv.back() ? "" : process.host.recall("data") + "+";
   for (const std::string& path : process.host.tree(*(process.argv.end() - 2)))
     data += process.host.text(path);
   replicate(process, "data", data);
@@ -135,11 +136,21 @@ JobResult fake_sbd(const Process& process) {
 
 Programs storage_programs() {
   return {
-      {"drbdadm", fake_drbdadm},         {"drbdsetup", fake_drbdsetup}, {"lsblk", fake_lsblk},
-      {"wipefs", fake_wipefs},           {"resize2fs", fake_resize2fs}, {"mkfs.ext4", fake_mkfs},
-      {"dumpe2fs", fake_dumpe2fs},       {"mount", fake_mount},         {"umount", fake_mount},
-      {"systemd-run", fake_systemd_run}, {"findmnt", fake_findmnt},     {"sbd", fake_sbd},
-      {"mirror", fake_mirror_agent}};
+      {"drbdadm", fake_drbdadm},
+      {"drbdsetup", fake_drbdsetup},
+      {"lsblk", fake_lsblk},
+      {"wipefs", fake_wipefs},
+      {"resize2fs", fake_resize2fs},
+      {"mkfs.ext4", fake_mkfs},
+      {"dumpe2fs", fake_dumpe2fs},
+      {"mount", fake_mount},
+      {"umount", fake_mount},
+      {"systemd-run", fake_systemd_run},
+      {"findmnt", fake_findmnt},
+      {"sbd", fake_sbd},
+      {"mirror", fake_mirror_agent},
+      // It lists the further directories on a mirror that is taken back.
+      {"unshare", [](const Process& process) { return printed(process.host.recall("folders")); }}};
 }
 
 }  // namespace systole::crmd::fake

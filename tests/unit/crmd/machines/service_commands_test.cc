@@ -48,6 +48,7 @@ class ServiceCommands : public FaultFixture {
   /// A command that fails before its commit leaves the units as they were, unless it is cut off.
   Expectations keeps_units_running() {
     return {.after_failure = [this, before = world()](const Fault& fault, const Outcome& failed) {
+      edit_cib(change::remove_all_temporary);
       for (std::size_t i = 0; i < fault.change; ++i) {
         const bool had_effect = i + 1 < fault.change || fault.kind != Fault::Kind::kRefused;
         if (failed.changes[i] == "commit" && had_effect) return;
@@ -71,6 +72,55 @@ TEST_F(ServiceCommands, AddAndRemoveWithAMirror) {
   expect_survives_faults(cat(kAddMirror, kConsent), keeps_units_running());
   EXPECT_EQ(host("node2").recall("data"), "the user's data");
   expect_survives_faults(cat("service remove web", kConsent), {.may_leave_guards = true});
+}
+
+TEST_F(ServiceCommands, AddPutsSeveralDirectoriesOnOneMirror) {
+  host("node1").put("/var/lib/shop/orders", "the orders");
+  const std::string add = cat(kAddMirror, " --mirror /var/lib/shop", kConsent);
+  expect_survives_faults(add, keeps_units_running());
+  EXPECT_EQ(host("node2").recall("data"), "the user's data+the orders");
+  EXPECT_EQ(host("node1").text("/var/lib/shop.before-mirror/orders"), "the orders");
+  EXPECT_TRUE(
+      run(cat("service change web --remove /var/lib/shop", kConsent)).says("would be empty"));
+  for (const char* directory :
+       {"/srv", "/srv/data/inside", "/dev/sdc,/srv/other", "/var/lib-shop"}) {
+    const Outcome refused = run(cat("service change web --mirror ", directory, kConsent));
+    EXPECT_NE(refused.code, 0) << directory;
+    EXPECT_EQ(refused.changes, Words()) << directory;
+  }
+}
+
+TEST_F(ServiceCommands, AddStartsTheServiceWhereItRan_AndLeavesNoConstraint) {
+  host("node1").active.erase("nginx.service");
+  given(cat(kAddWeb, kConsent));
+  EXPECT_TRUE(host("node2").run_by_cluster.contains("nginx.service"));
+  EXPECT_EQ(world().cib.find(change::kTemporaryPrefix), std::string::npos);
+}
+
+TEST_F(ServiceCommands, AddCopiesOnlyWhatNobodyHasSetOnTheOtherNode) {
+  host("node1").memory["used paths"] = "/etc/passwd /etc/hostname /etc/ssh/ssh_host_rsa_key";
+  for (const char* name : {"nginx/missing", "nginx/packaged", "nginx/edited", "passwd", "hostname",
+                           "ssh/ssh_host_rsa_key"})
+    host("node1").put(cat("/etc/", name), "the user's");
+  host("node2").put("/etc/nginx/packaged", "as packaged");
+  host("node2").put("/etc/nginx/edited", "somebody's");
+  const std::string add = cat(kAddWeb, kConsent);
+  EXPECT_TRUE(run(add + " --dry-run").says("Run on node1: systole sync /etc/nginx/edited"));
+  expect_survives_faults(add, keeps_units_running());
+  const Host& other = host("node2");
+  EXPECT_EQ(other.text("/etc/nginx/missing") + other.text("/etc/nginx/packaged"),
+            "the user'sthe user's");
+  EXPECT_EQ(other.text("/etc/nginx/edited"), "somebody's");
+  for (const char* path : {"/etc/passwd", "/etc/hostname", "/etc/ssh/ssh_host_rsa_key"})
+    EXPECT_FALSE(other.files.contains(path)) << path;
+}
+
+TEST_F(ServiceCommands, AddObjectsIfOnlyTheOtherNodeHasTheUsersSettings) {
+  host("node1").put("/etc/nginx/nginx.conf", "as packaged");
+  host("node2").put("/etc/nginx/nginx.conf", "the user's");
+  const Outcome refused = run(cat(kAddWeb, kConsent));
+  EXPECT_TRUE(refused.says("run the command on node2")) << refused.out;
+  EXPECT_EQ(refused.changes, Words());
 }
 
 TEST_F(ServiceCommands, ApplyOfAServicesFile) {
@@ -134,6 +184,17 @@ TEST_F(RebuiltMirrorCommands, AddTakesTheOnlyCopyBack_WithForce) {
   EXPECT_EQ(run(cat(kAddMirror, kConsent)).changes, Words());
   expect_survives_faults(cat(kAddMirror, kConsent, " --force"));
   EXPECT_EQ(host("node2").recall("data"), "old rows");
+}
+
+TEST_F(RebuiltMirrorCommands, AddNeedsExactlyTheDirectoriesOfTheMirror) {
+  for (const char* node : {"node1", "node2"}) {
+    give_copy(node, "a");
+    host(node).memory["folders"] = "var-lib-shop\n";
+  }
+  EXPECT_TRUE(run(cat(kAddMirror, kConsent)).says("also holds var-lib-shop"));
+  EXPECT_TRUE(run(cat(kAddMirror, " --mirror /srv/b", kConsent)).says("does not hold /srv/b"));
+  EXPECT_EQ(host("node1").text("/srv/data/page"), "the user's data");
+  given(cat(kAddMirror, " --mirror /var/lib/shop", kConsent));
 }
 
 TEST_F(RebuiltMirrorCommands, AddRefusesCopiesOfDifferentMirrors) {
@@ -203,7 +264,8 @@ TEST_F(ServiceCommands, MirrorReplaceWarnsOfOtherUserIds) {
     EXPECT_TRUE(given(line).says("cyrus has the id 105 on node1, but the id 150 on node2"));
   host("node1").memory["owners"] += "group 105 mail\n";
   const Outcome both = given(line);
-  EXPECT_TRUE(both.says("set-id user cyrus 105") && both.says("set-id group mail 105"));
+  EXPECT_TRUE(both.says("--restart-units user cyrus 105") &&
+              both.says("--restart-units group mail 105"));
   host("node2").memory["passwd"] = "cyrus:x:105:8";
   EXPECT_FALSE(given(line).says("cyrus"));
 }

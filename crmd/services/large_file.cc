@@ -1,8 +1,8 @@
-#include "crmd/cli/sync/large_file.h"
+#include "crmd/services/large_file.h"
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::sync_command {
+namespace systole::crmd::services {
 namespace {
 
 constexpr std::uint64_t kPieceSize = 8U << 20U;
@@ -85,4 +85,4 @@ base::Result<void> copy_in_pieces(machines::Machine& from, machines::Machine& to
   return done ? ended : done;
 }
 
-}  // namespace systole::crmd::sync_command
+}  // namespace systole::crmd::services

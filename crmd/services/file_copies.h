@@ -1,32 +1,35 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "crmd/change/application.h"
-#include "crmd/machines/runner.h"
+#include "crmd/machines/step.h"
 #include "crmd/services/needed_files.h"
 
-namespace systole::crmd::sync_command {
-
-inline constexpr cli::CommandOption kDelete{"delete", 0, "",
-                                            "Also remove the files that only other nodes have"};
-inline constexpr auto kOnlyShow = change::kDryRun.with_help("Only show the differences");
+namespace systole::crmd::services {
 
 /// kUnsafe if the path is or contains an account database.
 base::Result<void> check_no_accounts(const std::string& path);
 /// The same for everything that belongs to one machine.
 base::Result<void> check_shareable(const std::string& path);
 
-/// Asks the user, unless the call has --yes.
-base::Result<void> confirm_copies(const cli::Call& call);
+struct CopyOptions {
+  bool removes = false;  ///< the files that only the other node has
+  /// Gets a sentence for each difference, and the advice.
+  std::function<void(const std::string&)> tell = [](const std::string&) {};
+  /// Gets the changed lines of public files, unless it is empty.
+  std::function<void(const std::string&)> show_line{};
+  bool describes_steps = true;
+};
 
-/// The files that one run copies from a node to the others. Each is shown when it is added.
-class Copies {
+/// The files that one command copies from a node to the others.
+class FileCopies {
  public:
-  Copies(cli::Call& call, machines::Runner& runner, machines::Machine& source)
-      : call_(call), runner_(runner), source_(source) {}
+  FileCopies(machines::Machine& source, CopyOptions options)
+      : source_(source), options_(std::move(options)) {}
 
   /// Adds what differs below `path`. `own` is the source's list of it.
   base::Result<void> add_tree(machines::Machine& node, const std::string& path,
@@ -47,6 +50,7 @@ class Copies {
   struct Copy {
     machines::Machine* node;
     machines::FileInfo file;
+    std::optional<machines::FileInfo> replaced{};
     bool is_large = false;  ///< in either version
   };
 
@@ -57,15 +61,15 @@ class Copies {
   void add_extra(machines::Machine& node, const machines::FileInfo& other);
   base::Result<void> add_folder(machines::Machine& node, const std::filesystem::path& path);
   void show_changed_lines(machines::Machine& node, const std::string& path);
+  base::Result<machines::Step> plan_write(const Copy& copy) const;
   base::Result<machines::Steps> plan_copy(const Copy& copy) const;
   std::vector<machines::Machine*> nodes_with_changed_units() const;
 
-  cli::Call& call_;
-  machines::Runner& runner_;
   machines::Machine& source_;
+  CopyOptions options_;
   std::vector<Copy> copies_;
   std::vector<Copy> removals_;
-  services::NeededFiles needed_;  ///< set by steps()
+  NeededFiles needed_;  ///< set by steps()
 };
 
-}  // namespace systole::crmd::sync_command
+}  // namespace systole::crmd::services

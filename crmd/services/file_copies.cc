@@ -1,16 +1,18 @@
-#include "crmd/cli/sync/copies.h"
+#include "crmd/services/file_copies.h"
 
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <memory>
 #include <set>
+#include <utility>
 
-#include "crmd/cli/sync/large_file.h"
 #include "crmd/machines/running_cluster.h"
 #include "crmd/machines/witness_files.h"
 #include "crmd/observer/core/paths.h"
+#include "crmd/services/large_file.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/process/child.h"
@@ -18,7 +20,7 @@
 #include "lib/process/find_program.h"
 #include "lib/text/masking.h"
 
-namespace systole::crmd::sync_command {
+namespace systole::crmd::services {
 namespace {
 
 using base::cat;
@@ -27,7 +29,7 @@ using base::Result;
 using machines::FileInfo;
 using machines::lies_in;
 using machines::Machine;
-using Kind = FileInfo::Kind;
+using FileKind = FileInfo::Kind;
 
 constexpr std::size_t kMostDiffLines = 60;
 /// These belong to one machine, so a copy would damage the others.
@@ -64,7 +66,7 @@ bool is_newer(Machine& node, Machine& source, const std::string& path) {
 
 /// In the form that setcap takes. A node without getcap is taken to have set none.
 std::string capabilities_on(Machine& node, const FileInfo& file) {
-  if (file.kind != Kind::kFile || (file.mode & S_IXUSR) == 0) return "";
+  if (file.kind != FileKind::kFile || (file.mode & S_IXUSR) == 0) return "";
   const std::string line = node.run({{"getcap", file.path}}).value_or("");
   if (!line.starts_with(file.path)) return "";
   return std::string(base::trim(std::string_view(line).substr(file.path.size())));
@@ -74,7 +76,9 @@ std::string capabilities_on(Machine& node, const FileInfo& file) {
 machines::Steps capability_steps(Machine& source, Machine& node, const FileInfo& file) {
   const std::string capabilities = capabilities_on(source, file);
   if (capabilities.empty()) return {};
-  return {machines::job_step("", node, {{"setcap", capabilities, file.path}})};
+  machines::Step step = machines::job_step("", node, {{"setcap", capabilities, file.path}});
+  step.take_back = machines::nothing_to_take_back;
+  return {step};
 }
 
 }  // namespace
@@ -99,18 +103,13 @@ Result<void> check_shareable(const std::string& path) {
   return check_no_accounts(path);
 }
 
-Result<void> confirm_copies(const cli::Call& call) {
-  if (call.has(change::kYes)) return {};
-  return change::confirm(call.has(kDelete) ? "Copy and remove these files?" : "Copy these files?");
-}
-
-Result<void> Copies::add_tree(Machine& node, const std::string& path,
-                              const std::vector<FileInfo>& own) {
+Result<void> FileCopies::add_tree(Machine& node, const std::string& path,
+                                  const std::vector<FileInfo>& own) {
   const auto parents = add_folder(node, std::filesystem::path(path).parent_path());
   const auto theirs = parents ? node.list(path, machines::Depth::kTree) : parents.error();
   if (!theirs) return theirs.error();
   for (const FileInfo& file : own) {
-    if (file.kind == Kind::kOther || machines::is_witness_path(file.path)) continue;
+    if (file.kind == FileKind::kOther || machines::is_witness_path(file.path)) continue;
     const auto other = std::ranges::find(*theirs, file.path, &FileInfo::path);
     if (other == theirs->end()) {
       add_copy(node, file, nullptr);
@@ -126,7 +125,7 @@ Result<void> Copies::add_tree(Machine& node, const std::string& path,
   return {};
 }
 
-Result<void> Copies::add_entry(Machine& node, const std::string& path) {
+Result<void> FileCopies::add_entry(Machine& node, const std::string& path) {
   const auto own = source_.list(path, machines::Depth::kItself);
   const auto theirs = own ? node.list(path, machines::Depth::kItself) : own;
   if (!theirs) return theirs.error();
@@ -136,13 +135,13 @@ Result<void> Copies::add_entry(Machine& node, const std::string& path) {
     return {};
   }
   const FileInfo& file = own->front();
-  if (file.kind == Kind::kOther) {
-    runner_.say(
+  if (file.kind == FileKind::kOther) {
+    options_.tell(
         cat(node.name(), ": ", path, " differs, but a device, pipe or socket is not copied."));
     return {};
   }
-  if (other != nullptr && (other->kind == Kind::kFolder) != (file.kind == Kind::kFolder)) {
-    if (!call_.has(kDelete))
+  if (other != nullptr && (other->kind == FileKind::kFolder) != (file.kind == FileKind::kFolder)) {
+    if (!options_.removes)
       return {Errc::kExists, cat(path, " is another kind of file on ", node.name(),
                                  "; to replace it, add --delete")};
     removals_.push_back({&node, *other});
@@ -152,20 +151,21 @@ Result<void> Copies::add_entry(Machine& node, const std::string& path) {
   return parents;
 }
 
-bool Copies::has_copy(const Machine& node, const std::string& path) const {
+bool FileCopies::has_copy(const Machine& node, const std::string& path) const {
   return std::ranges::any_of(
       copies_, [&](const Copy& each) { return each.node == &node && each.file.path == path; });
 }
 
-void Copies::add_copy(Machine& node, const FileInfo& file, const FileInfo* other) {
+void FileCopies::add_copy(Machine& node, const FileInfo& file, const FileInfo* other) {
   const std::uint64_t size = large_size(file);
   const bool replaces_file =
-      other != nullptr && file.kind == Kind::kFile && other->kind == Kind::kFile;
+      other != nullptr && file.kind == FileKind::kFile && other->kind == FileKind::kFile;
   const bool is_large = size > 0 || (replaces_file && large_size(*other) > 0);
-  copies_.push_back({&node, file, is_large});
+  copies_.push_back(
+      {&node, file, other == nullptr ? std::nullopt : std::optional(*other), is_large});
   const std::string subject =
       cat(node.name(), ": ", file.path, size > 0 ? cat(" (", size >> 20U, " MiB)") : "");
-  if (other == nullptr) return runner_.say(subject + " is missing.");
+  if (other == nullptr) return options_.tell(subject + " is missing.");
   // The list has only the size of a large file, and no capabilities.
   std::string difference = machines::difference_of(file, *other);
   if (difference.empty()) {
@@ -173,20 +173,20 @@ void Copies::add_copy(Machine& node, const FileInfo& file, const FileInfo* other
                      ? "the content"
                      : "the capabilities";
   }
-  runner_.say(cat(subject, " differs in ", difference, "."));
+  options_.tell(cat(subject, " differs in ", difference, "."));
   if (!replaces_file || (file.digest == other->digest && !is_large)) return;
   if (is_newer(node, source_, file.path))
-    runner_.say(cat("  The file on ", node.name(), " is newer than that on ", source_.name(),
-                    ", which replaces it."));
-  if (!is_large && call_.wants_text() && (other->mode & S_IROTH) != 0 &&
+    options_.tell(cat("  The file on ", node.name(), " is newer than that on ", source_.name(),
+                      ", which replaces it."));
+  if (!is_large && options_.show_line && (other->mode & S_IROTH) != 0 &&
       is_public(source_, file.path))
     show_changed_lines(node, file.path);
 }
 
-void Copies::add_extra(Machine& node, const FileInfo& other) {
-  const bool deletes = call_.has(kDelete);
-  runner_.say(cat(node.name(), ": ", other.path, " exists only there, and ",
-                  deletes ? "will be removed." : "stays; see --delete."));
+void FileCopies::add_extra(Machine& node, const FileInfo& other) {
+  const bool deletes = options_.removes;
+  options_.tell(cat(node.name(), ": ", other.path, " exists only there, and ",
+                    deletes ? "will be removed." : "stays; see --delete."));
   const auto contains = [&](const Copy& each) {
     return each.node == &node && lies_in(other.path, each.file.path);
   };
@@ -194,7 +194,7 @@ void Copies::add_extra(Machine& node, const FileInfo& other) {
 }
 
 /// A file may be protected only by a folder above it, so the node must have that folder too.
-Result<void> Copies::add_folder(Machine& node, const std::filesystem::path& path) {
+Result<void> FileCopies::add_folder(Machine& node, const std::filesystem::path& path) {
   if (!path.has_relative_path() || has_copy(node, path)) return {};
   const auto above = add_folder(node, path.parent_path());
   const auto own = above ? source_.list(path, machines::Depth::kItself) : above.error();
@@ -202,18 +202,19 @@ Result<void> Copies::add_folder(Machine& node, const std::filesystem::path& path
   if (!theirs) return theirs.error();
   if (own->empty()) return {};
   const FileInfo& folder = own->front();
-  const bool is_more_open = !theirs->empty() && theirs->front().kind == Kind::kFolder &&
+  const bool is_more_open = !theirs->empty() && theirs->front().kind == FileKind::kFolder &&
                             (theirs->front().mode & ~folder.mode & (S_IXGRP | S_IXOTH)) != 0;
   if (!theirs->empty() && !is_more_open) return {};
-  runner_.say(cat(node.name(), ": ", folder.path,
-                  is_more_open ? " differs in " + machines::difference_of(folder, theirs->front())
-                               : " is missing",
-                  "."));
-  copies_.push_back({&node, folder});
+  options_.tell(cat(node.name(), ": ", folder.path,
+                    is_more_open ? " differs in " + machines::difference_of(folder, theirs->front())
+                                 : " is missing",
+                    "."));
+  copies_.push_back(
+      {&node, folder, theirs->empty() ? std::nullopt : std::optional(theirs->front())});
   return {};
 }
 
-void Copies::show_changed_lines(Machine& node, const std::string& path) {
+void FileCopies::show_changed_lines(Machine& node, const std::string& path) {
   const auto own = source_.read(path);
   const auto theirs = node.read(path);
   const process::UniqueFd copy(::memfd_create("source", MFD_CLOEXEC));
@@ -229,44 +230,57 @@ void Copies::show_changed_lines(Machine& node, const std::string& path) {
   for (std::size_t i = 0; i < std::min(lines.size(), kMostDiffLines); ++i) {
     std::string line = text::mask_text(lines[i]);
     std::ranges::replace(line, '\t', ' ');
-    call_.print(cat("    ", base::printable(line), "\n"));
+    options_.show_line(cat("    ", base::printable(line), "\n"));
   }
-  if (lines.size() > kMostDiffLines) call_.print("    ...\n");
+  if (lines.size() > kMostDiffLines) options_.show_line("    ...\n");
 }
 
-bool Copies::changes(const std::string& path) const {
+bool FileCopies::changes(const std::string& path) const {
   const auto is_inside = [&](const Copy& each) { return lies_in(each.file.path, path); };
   return std::ranges::any_of(copies_, is_inside) || std::ranges::any_of(removals_, is_inside);
 }
 
-Result<machines::Steps> Copies::plan_copy(const Copy& copy) const {
+Result<machines::Step> FileCopies::plan_write(const Copy& copy) const {
   if (copy.is_large) {
-    return machines::Steps{
-        {.description = cat("Writing ", copy.file.path, " on ", copy.node->name(), " in pieces."),
-         .run = [this, &copy] { return copy_in_pieces(source_, *copy.node, copy.file); }}};
+    return machines::Step{
+        .description = cat("Writing ", copy.file.path, " on ", copy.node->name(), " in pieces."),
+        .run = [this, &copy] { return copy_in_pieces(source_, *copy.node, copy.file); }};
   }
-  // A step that can be taken back keeps both versions of its file in memory.
-  constexpr std::size_t kLargestReversible = 64U << 10U;
-  const bool is_file = copy.file.kind == Kind::kFile;
-  const auto content = is_file ? source_.read(copy.file.path) : std::optional<std::string>("");
+  // A step that restores a file keeps both versions in memory.
+  constexpr std::size_t kLargestRestored = 256U << 10U;
+  const bool is_file = copy.file.kind == FileKind::kFile;
+  auto content = is_file ? source_.read(copy.file.path) : std::optional<std::string>("");
   if (!content) return content.error();
   if (!content->has_value())
     return {Errc::kNoSuchFile, cat(copy.file.path, " has just been deleted on ", source_.name())};
-  const std::string text = content->value_or("");
+  const auto text = std::make_shared<std::string>(content->value_or(""));
   const std::string description = cat("Writing ", copy.file.path, " on ", copy.node->name(), ".");
-  if (!is_file || text.size() > kLargestReversible) {
-    return machines::Steps{{.description = description,
-                            .run = [&copy, text] { return copy.node->write(copy.file, text); }}};
+  if (!is_file || !copy.replaced || text->size() > kLargestRestored) {
+    return machines::Step{.description = description, .run = [&copy, text] {
+                            return copy.node->write(copy.file, std::exchange(*text, ""));
+                          }};
   }
-  machines::Step step = machines::write_step(description, *copy.node, copy.file, text);
+  machines::Step step = machines::write_step(description, *copy.node, copy.file, *text);
   // The file may differ only in its owner or mode.
   step.is_done = nullptr;
-  return machines::Steps{step};
+  return step;
 }
 
-std::vector<Machine*> Copies::nodes_with_changed_units() const {
+Result<machines::Steps> FileCopies::plan_copy(const Copy& copy) const {
+  auto step = plan_write(copy);
+  if (!step) return step.error();
+  if (!options_.describes_steps) step->description.clear();
+  if (!copy.replaced) {
+    step->take_back = [&copy] { return copy.node->execute({{"rm", "-df", "--", copy.file.path}}); };
+  } else if (copy.replaced->kind == copy.file.kind && copy.file.kind != FileKind::kFile) {
+    step->take_back = [&copy, old = *copy.replaced] { return copy.node->write(old, ""); };
+  }
+  return machines::Steps{*std::move(step)};
+}
+
+std::vector<Machine*> FileCopies::nodes_with_changed_units() const {
   std::vector<std::string> definitions;
-  for (const services::NeededFile& file : needed_) {
+  for (const NeededFile& file : needed_) {
     if (file.reload == kReloadUnits) definitions.push_back(file.path);
   }
   std::set<Machine*> nodes;
@@ -282,13 +296,12 @@ std::vector<Machine*> Copies::nodes_with_changed_units() const {
   return sorted;
 }
 
-machines::Steps Copies::steps() {
+machines::Steps FileCopies::steps() {
   if (empty()) return {};
   // A cluster that has never started has no CIB.
   if (const auto cib = machines::read_own_cib(source_);
       cib && cib->root().first_child("configuration"))
-    needed_ =
-        services::needed_files(source_, cib->root().first_child("configuration")).value_or({});
+    needed_ = needed_files(source_, cib->root().first_child("configuration")).value_or({});
   const std::vector<Machine*> reloading = nodes_with_changed_units();
   const machines::Job reload{{"systemctl", "daemon-reload"}};
   machines::Steps all = {
@@ -309,17 +322,17 @@ machines::Steps Copies::steps() {
   return all;
 }
 
-void Copies::advise_on_reloads() const {
+void FileCopies::advise_on_reloads() const {
   if (changes(machines::kConfPath))
-    runner_.say("To put corosync.conf into effect, run: corosync-cfgtool -R");
+    options_.tell("To put corosync.conf into effect, run: corosync-cfgtool -R");
   std::set<std::string> commands;
-  for (const services::NeededFile& file : needed_) {
+  for (const NeededFile& file : needed_) {
     if (file.reload.empty() || !changes(file.path) || !commands.insert(file.reload).second)
       continue;
     std::string place = file.reload.starts_with("systole ") ? "" : " on each node that uses it";
     if (file.reload == kReloadUnits) place = " on " + source_.name();
-    runner_.say(cat("To put ", file.path, " into effect, run", place, ": ", file.reload));
+    options_.tell(cat("To put ", file.path, " into effect, run", place, ": ", file.reload));
   }
 }
 
-}  // namespace systole::crmd::sync_command
+}  // namespace systole::crmd::services
