@@ -5,6 +5,7 @@
 #include "crmd/change/subject.h"
 #include "crmd/services/kind.h"
 #include "crmd/services/mirror_directories.h"
+#include "crmd/services/stopping.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
 #include "lib/text/masking.h"
@@ -100,9 +101,8 @@ Result<void> FirstStarts::steer(xml::Element configuration,
   for (const Difference& each : written) {
     const auto node = nodes_.find(each.after.name);
     if (node == nodes_.end() || each.before.form != Service::Form::kAbsent) continue;
-    const change::TemporaryLocation only_there{.node = node->second, .bans_others = true};
-    if (auto done = change::set_temporary(std::chrono::minutes(30), node->first, only_there)
-                        .edit(configuration);
+    if (auto done =
+            keep_on_node(configuration, node->first, node->second, std::chrono::minutes(30));
         !done)
       return done;
   }
@@ -145,9 +145,10 @@ void FirstStarts::prepare(change::Application& application, const change::Previe
 
 Result<void> FirstStarts::begin(change::Application& application, const change::Preview& preview) {
   for (const auto& each : nodes_) {
+    const std::string resource = leading_resource(preview.configuration.root(), each.first);
     change::Guardian& guardian =
-        guardians_.try_emplace(each.first, std::string(model::kPlacementClient)).first->second;
-    if (auto started = guardian.start(application, preview, each.first); !started) return started;
+        guardians_.try_emplace(resource, std::string(model::kPlacementClient)).first->second;
+    if (auto started = guardian.start(application, preview, resource); !started) return started;
   }
   if (!way_back_ || !review_.runner().can_take_back()) return {};
   application.abandon_wait_if([this](const Operations& operations) {
@@ -211,7 +212,7 @@ Result<void> FirstStarts::finish(change::Application& application) {
   if (verdict != change::Verdict::kSettled && verdict != change::Verdict::kDiffers) return {};
   if (verdict == change::Verdict::kDiffers) show_errors(application);
   Result<void> done = has_failed_ ? take_back(application) : Result<void>();
-  for (auto& [service, guardian] : guardians_) guardian.remove_now(application, service);
+  for (auto& [resource, guardian] : guardians_) guardian.remove_now(application, resource);
   return done;
 }
 

@@ -45,9 +45,9 @@ class FirstStarts {
   EditReview& review_;
   std::vector<Service> added_;
   bool changes_others_ = false;
-  std::map<std::string, std::string> nodes_;  ///< by service
-  std::map<std::string, change::Guardian> guardians_;
-  std::optional<WayBack> way_back_;  ///< only if the change can be taken back
+  std::map<std::string, std::string> nodes_;           ///< by service
+  std::map<std::string, change::Guardian> guardians_;  ///< by resource
+  std::optional<WayBack> way_back_;                    ///< only if the change can be taken back
   bool has_failed_ = false;
 };
 

@@ -72,11 +72,6 @@ bool depends_on(xml::Element configuration, const Link& link, std::string_view d
   return reached.contains(other);
 }
 
-bool is_promotable(xml::Element resource) {
-  const auto value = change::value_of(resource, change::kMeta, "promotable");
-  return resource.is("master") || base::parse_bool(value.value_or("")).value_or(false);
-}
-
 base::Result<void> put_preference(xml::Element configuration, xml::Element resource,
                                   const std::string& node) {
   const xml::Element constraints = configuration.first_child("constraints");
@@ -128,6 +123,11 @@ std::string describe_location(xml::Element location) {
 }
 
 }  // namespace
+
+bool is_promotable(xml::Element resource) {
+  const auto value = change::value_of(resource, change::kMeta, "promotable");
+  return resource.is("master") || base::parse_bool(value.value_or("")).value_or(false);
+}
 
 void put_colocation(xml::Element configuration, xml::Element resource, xml::Element other,
                     std::string_view score) {

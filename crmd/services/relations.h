@@ -32,6 +32,8 @@ base::Result<void> make_independent(xml::Element configuration, const std::strin
 base::Result<void> put_relations(xml::Element configuration, const std::string& service,
                                  const Relations& relations);
 
+bool is_promotable(xml::Element resource);
+
 /// These two keep a constraint that the two resources have already. If `other` is promotable, they
 /// refer to its promoted instance.
 void put_colocation(xml::Element configuration, xml::Element resource, xml::Element other,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/change/temporary.h"
+#include "crmd/services/relations.h"
 #include "crmd/services/service_index.h"
 #include "lib/base/strings.h"
 
@@ -92,6 +93,21 @@ change::ChangeRequest stopping(std::vector<std::string> ids, std::vector<Differe
     }
     return base::Result<void>();
   }};
+}
+
+std::string leading_resource(xml::Element configuration, const std::string& service) {
+  for (const xml::Element each : resources_of(configuration, service)) {
+    if (each.id() != service && is_promotable(each)) return std::string(each.id());
+  }
+  return service;
+}
+
+base::Result<void> keep_on_node(xml::Element configuration, const std::string& service,
+                                const std::string& node, base::Milliseconds timeout) {
+  const std::string resource = leading_resource(configuration, service);
+  const change::TemporaryLocation only_there{
+      .node = node, .promoted_role = resource != service, .bans_others = true};
+  return change::set_temporary(timeout, resource, only_there).edit(configuration);
 }
 
 void object_to_running(const change::Preview& stopped, const std::string& service,

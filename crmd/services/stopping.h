@@ -19,6 +19,14 @@ bool is_active_in(const policy::view::View& view, const std::string& id);
 change::ChangeRequest stopping(std::vector<std::string> ids,
                                std::vector<Difference> differences = {});
 
+/// The resource that decides where a service runs: its mirror if it has one, because a ban of the
+/// service does not prevent a promotion.
+std::string leading_resource(xml::Element configuration, const std::string& service);
+
+/// Gives that resource a temporary constraint which keeps the service on `node`.
+base::Result<void> keep_on_node(xml::Element configuration, const std::string& service,
+                                const std::string& node, base::Milliseconds timeout);
+
 /// Objects if a service still runs after the change of stopping().
 void object_to_running(const change::Preview& stopped, const std::string& service,
                        change::Review& found);

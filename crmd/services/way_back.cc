@@ -149,9 +149,8 @@ change::ChangeRequest WayBack::pausing() const {
   return {.edit = [this](xml::Element configuration) {
     for (const xml::Element each : resources_of(configuration, service_.name))
       change::remove_value(each, change::kMeta, "target-role");
-    const change::TemporaryLocation here{.node = node_.name(), .bans_others = true};
     Result<void> done =
-        change::set_temporary(mirrors::kCopyTimeout, service_.name, here).edit(configuration);
+        keep_on_node(configuration, service_.name, node_.name(), mirrors::kCopyTimeout);
     const Member* user = service_.first_after_mounts();
     return done && user != nullptr ? stopping({user->id}).edit(configuration) : done;
   }};
@@ -169,7 +168,7 @@ Result<void> WayBack::copy_data(machines::Runner& runner) {
 }
 
 void WayBack::remove_constraints(xml::Element configuration) const {
-  change::remove_temporary(configuration, service_.name);
+  change::remove_temporary(configuration, leading_resource(configuration, service_.name));
   for (const Member& member : service_.members) change::remove_temporary(configuration, member.id);
 }
 

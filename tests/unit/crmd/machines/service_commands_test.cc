@@ -97,6 +97,15 @@ TEST_F(ServiceCommands, AddStartsTheServiceWhereItRan_AndLeavesNoConstraint) {
   EXPECT_EQ(world().cib.find(change::kTemporaryPrefix), std::string::npos);
 }
 
+TEST_F(ServiceCommands, AddPromotesTheMirrorWhereTheServiceRan) {
+  host("node2").put("/srv/data/page", "the user's data");
+  for (const char* node : {"node1", "node2"}) {
+    const Outcome plan = run(cat(kAddMirror, " --from ", node, " --dry-run"));
+    EXPECT_TRUE(plan.says(cat("Promote web-drbd on ", node))) << plan.out;
+    EXPECT_FALSE(plan.says("Objection")) << plan.out;
+  }
+}
+
 TEST_F(ServiceCommands, AddCopiesOnlyWhatNobodyHasSetOnTheOtherNode) {
   host("node1").memory["used paths"] = "/etc/passwd /etc/hostname /etc/ssh/ssh_host_rsa_key";
   for (const char* name : {"nginx/missing", "nginx/packaged", "nginx/edited", "passwd", "hostname",
