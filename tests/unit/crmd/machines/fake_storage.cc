@@ -37,7 +37,8 @@ JobResult fake_drbdadm(const Process& process) {
   const std::string usable = cat(mebibytes(process.host, "disk size") - 1);
   if (process.has("create-md")) {
     memory["mirror size"] = usable;
-    for (const char* key : {"file system", "file system size", "data"}) memory.erase(key);
+    for (const char* key : {"file system", "file system size", "data", "folders"})
+      memory.erase(key);
   } else if (process.has("adjust")) {
     const std::string text = process.host.text(mirrors::resource_path(process.argv.back()));
     if (text.empty() || !memory.contains("mirror size")) return exited(1);
@@ -73,7 +74,7 @@ JobResult fake_lsblk(const Process& process) {
 }
 
 JobResult fake_wipefs(const Process& process) {
-  for (const char* key : {"mirror size", "file system", "file system size", "data"}) {
+  for (const char* key : {"mirror size", "file system", "file system size", "data", "folders"}) {
     if (process.has("--all")) process.host.memory.erase(key);
   }
   return printed(cat(process.host.memory.contains("mirror size") ? "drbd 1\n" : "",
@@ -115,6 +116,8 @@ JobResult fake_systemd_run(const Process& process) {
   for (const std::string& path : process.host.tree(*(process.argv.end() - 2)))
     data += process.host.text(path);
   replicate(process, "data", data);
+  const std::string& target = process.argv.back();
+  if (target != mounted) replicate(process, "folders", target.substr(target.rfind('/') + 1) + "\n");
   return printed();
 }
 

@@ -169,6 +169,14 @@ TEST_F(ServiceCommands, EachNodeCanHaveADiskOfAnotherName) {
 /// Only the disks are left of a mirror.
 class RebuiltMirrorCommands : public ServiceCommands {
  protected:
+  /// A command that finds the copies connected and equal starts the service on its own node. The
+  /// first command leaves that choice to the cluster.
+  static Facts with_either_primary(const World& world) {
+    Facts state = visible_state(world);
+    if (state["node1 role"] > state["node2 role"]) state["node1 role"].swap(state["node2 role"]);
+    return state;
+  }
+
   void give_copy(const std::string& node, const std::string& uuid) {
     host(node).memory.insert(
         {{"mirror size", "1023"}, {"file system", "ext4 " + uuid}, {"data", "old rows"}});
@@ -184,14 +192,14 @@ class RebuiltMirrorCommands : public ServiceCommands {
 TEST_F(RebuiltMirrorCommands, AddTakesBothCopiesBack) {
   give_copy("node1", "a");
   give_copy("node2", "a");
-  expect_survives_faults(cat(kAddMirror, kConsent));
+  expect_survives_faults(cat(kAddMirror, kConsent), {.goal_of = with_either_primary});
   for (const char* node : {"node1", "node2"}) EXPECT_EQ(host(node).recall("data"), "old rows");
 }
 
 TEST_F(RebuiltMirrorCommands, AddTakesTheOnlyCopyBack_WithForce) {
   give_copy("node2", "a");
   EXPECT_EQ(run(cat(kAddMirror, kConsent)).changes, Words());
-  expect_survives_faults(cat(kAddMirror, kConsent, " --force"));
+  expect_survives_faults(cat(kAddMirror, kConsent, " --force"), {.goal_of = with_either_primary});
   EXPECT_EQ(host("node2").recall("data"), "old rows");
 }
 
