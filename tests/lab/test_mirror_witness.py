@@ -58,6 +58,15 @@ class WithWitness(MirrorTest):
         self.site.place(self.primary)
         self.assert_whole()
 
+    def test_a_read_only_standby_is_reported(self):
+        """Its Corosync would exit during a failover, because it cannot store the new ring."""
+        self.standby.run("sync; mount -o remount,abort /", check=False)
+        problem = self.wait_for_problem(self.primary, "node_not_ready")
+        self.assertIn(f"The system disk of {self.standby.name} is not writable", problem["message"])
+        self.standby.kill()
+        self.standby.start()
+        self.assert_whole()
+
     def test_a_node_whose_storage_has_failed_does_not_serve_alone(self):
         """It could not record that itself."""
         self.primary.run("sync; mount -o remount,abort /", check=False)

@@ -1,5 +1,6 @@
-#include <fcntl.h>
 #include <sys/statvfs.h>
+#include <sys/xattr.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -12,7 +13,6 @@
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/model/unit_guard.h"
-#include "lib/process/unique_fd.h"
 
 namespace systole::observer {
 namespace {
@@ -108,21 +108,15 @@ void inspect_listeners(Survey& survey, const Service& service, const Inventory& 
   }
 }
 
-/// An errno, or 0. Nothing is written, because that would wear a flash disk. After an I/O error,
-/// ext4 and XFS refuse to open a file for writing even if the mount table still says "rw".
+/// An errno, or 0. After an I/O error, ext4 can still be mounted "rw" and open files for writing,
+/// but it cannot start a transaction. Removing an attribute that does not exist starts one and
+/// changes nothing, so it wears a flash disk less than a write does.
 int write_error_in(const std::string& folder) {
   struct statvfs space {};
   if (statvfs(folder.c_str(), &space) != 0) return errno == EIO ? EIO : 0;
-  if ((space.f_flag & ST_RDONLY) != 0) return EROFS;
   if (space.f_files > 0 && space.f_ffree == 0) return ENOSPC;
-  if (access(folder.c_str(), W_OK) != 0 && errno != EACCES) return errno;
-  if (!process::UniqueFd(open(folder.c_str(), O_RDONLY | O_CLOEXEC)) && errno == EIO) return EIO;
-  for (const std::string& path : list_folder(folder, 3)) {
-    const process::UniqueFd file(
-        open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
-    if (!file && (errno == EROFS || errno == EIO)) return errno;
-  }
-  return 0;
+  if (removexattr(folder.c_str(), "user.systole-absent") == 0) return 0;
+  return errno == EROFS || errno == EIO ? errno : 0;
 }
 
 }  // namespace
