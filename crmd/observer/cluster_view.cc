@@ -7,8 +7,20 @@
 #include "lib/base/strings.h"
 #include "lib/client/cib_client.h"
 #include "lib/cluster/cmap.h"
+#include "lib/xml/xpath.h"
 
 namespace systole::observer {
+namespace {
+
+std::string list_last_calls(xml::Element node_state) {
+  std::string calls;
+  const auto entries = xml::xpath(node_state, ".//lrm_rsc_op[@operation!='monitor']");
+  for (const xml::Element each : entries.value_or({}))
+    calls += base::cat(each.attribute_or("call-id", ""), " ");
+  return calls;
+}
+
+}  // namespace
 
 base::Result<OwnNode> read_own_node() {
   const auto cmap = cluster::Cmap::open({}, std::chrono::seconds(2));
@@ -45,6 +57,7 @@ base::Result<void> ClusterView::update() {
   active_.clear();
   for (const std::string_view id : fencing::read_active_resources(excerpt.root(), node_.name))
     active_.emplace(id);
+  last_calls_ = list_last_calls(state->root());
 
   const auto head = (*cib)->call({.options = cib::CallOption::kNoChildren});
   if (!head) return head.error();

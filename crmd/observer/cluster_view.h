@@ -28,13 +28,16 @@ class ClusterView {
   const ClusterFacts& facts() const { return facts_; }
   /// Whether it has started on this node. Members at its end may be stopped.
   bool runs_here(const Service& service) const;
+  /// Changes when a resource has started or stopped on this node.
+  const std::string& last_calls() const { return last_calls_; }
 
  private:
   OwnNode node_;
   std::vector<Service> services_;
   ClusterFacts facts_;
   std::set<std::string> active_;  ///< the resources on this node
-  std::string version_;           ///< of the configuration
+  std::string last_calls_;
+  std::string version_;  ///< of the configuration
 };
 
 }  // namespace systole::observer

@@ -84,6 +84,9 @@ void Observer::run_round() {
   served_.clear();
   if (!has_systemd_ || view_.node().key.empty() || view_.services().empty()) return report(nullptr);
   caches_.contents.forget_unused();
+  // A restart may have replaced the containers and their images.
+  if (std::exchange(last_calls_, view_.last_calls()) != view_.last_calls())
+    caches_.queries.forget();
   Survey survey(caches_, view_.node(), view_.facts(), view_.services());
   memories_.keep_only(view_.services());
   watch_owners(survey);

@@ -48,6 +48,7 @@ class Observer {
   bool watches_all_ = false;
   ClusterView view_;
   Caches caches_;
+  std::string last_calls_;  ///< those of the view at the last round
   MemoryStore memories_;
   Exchange exchange_;
   ReportFilter filter_;

@@ -19,8 +19,24 @@ std::string finding_key(const model::ServiceReadiness& service,
 ReportFilter::ReportFilter(const model::ReadinessReport& published) {
   for (const model::ServiceReadiness& service : published.services) {
     for (const model::ReadinessFinding& each : service.findings)
-      due_[finding_key(service, each)] = {};
+      due_[finding_key(service, each)] = std::nullopt;
   }
+}
+
+void ReportFilter::confirm(const model::ReadinessReport& report, std::string_view accepted,
+                           Time now) {
+  std::map<std::string, std::optional<Time>> before = std::exchange(due_, {});
+  bool is_any_due = false;
+  for (const model::ServiceReadiness& service : report.services) {
+    for (const model::ReadinessFinding& each : service.findings) {
+      const std::string key = finding_key(service, each);
+      const auto due = due_[key] = before.emplace(key, now + kConfirmationTime).first->second;
+      if (due && now >= *due && !model::is_accepted(accepted, each.rule, each.subject))
+        is_any_due = true;
+    }
+  }
+  if (!is_any_due) return;
+  for (auto& each : due_) each.second.reset();
 }
 
 model::ReadinessReport ReportFilter::apply(model::ReadinessReport report, std::string_view accepted,
@@ -29,17 +45,15 @@ model::ReadinessReport ReportFilter::apply(model::ReadinessReport report, std::s
     return model::is_accepted(accepted, each.rule, each.subject);
   };
   std::erase_if(report.of_node, is_accepted);
-  std::map<std::string, Time> before = std::exchange(due_, {});
+  confirm(report, accepted, now);
   for (model::ServiceReadiness& service : report.services) {
     for (model::ReadinessFinding& finding : std::exchange(service.findings, {})) {
-      const std::string key = finding_key(service, finding);
-      const Time due = due_[key] = before.emplace(key, now + kConfirmationTime).first->second;
       const auto contains_it = [&](const model::ReadinessFinding& each) {
         return each.rule == finding.rule && lies_in(finding.subject, each.subject) &&
                each.subject.starts_with('/');
       };
       if (is_accepted(finding) || std::ranges::any_of(service.findings, contains_it)) continue;
-      if (now < due) {
+      if (due_[finding_key(service, finding)]) {
         service.is_complete = false;
       } else if (service.findings.size() < kMostPublishedFindings) {
         service.findings.push_back(std::move(finding));

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -23,12 +24,17 @@ class ReportFilter {
   explicit ReportFilter(const model::ReadinessReport& published = {});
 
   /// Removes the accepted findings, those inside a folder that has one, and those beyond the
-  /// limit. A service's finding that is younger than kConfirmationTime only makes it incomplete.
+  /// limit. A service's finding that is not yet confirmed only makes it incomplete.
   /// `now` is the time since the boot.
   model::ReadinessReport apply(model::ReadinessReport report, std::string_view accepted, Time now);
 
  private:
-  std::map<std::string, Time> due_;  ///< when each present finding is confirmed
+  /// A finding that has lasted confirms the younger ones too. Whoever reads its alert would
+  /// otherwise see "ok" for services that are known to differ.
+  void confirm(const model::ReadinessReport& report, std::string_view accepted, Time now);
+
+  /// When each present finding will be confirmed; nothing once it is.
+  std::map<std::string, std::optional<Time>> due_;
 };
 
 }  // namespace systole::observer

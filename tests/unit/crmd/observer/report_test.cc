@@ -32,6 +32,20 @@ TEST(ReportFilter, SaysUnknown_UntilAFindingHasLasted) {
   EXPECT_EQ(filter.apply(report_on({"/a"}), "", 120s), report_on({"/a"}));
 }
 
+TEST(ReportFilter, PublishesYoungerFindings_OnlyTogetherWithOneThatHasJustLasted) {
+  ReportFilter filter;
+  EXPECT_TRUE(filter.apply(report_on({"/a"}), "", 0s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({"/a", "/b"}), "", 60s), report_on({"/a", "/b"}));
+  EXPECT_EQ(filter.apply(report_on({"/a", "/b", "/c"}), "", 90s).services.at(0).findings.size(),
+            2U);
+}
+
+TEST(ReportFilter, ConfirmsNothingWithAnAcceptedFinding) {
+  ReportFilter filter;
+  EXPECT_EQ(filter.apply(report_on({"/a"}), "file-differs:/a", 0s), report_on({}));
+  EXPECT_TRUE(filter.apply(report_on({"/a", "/b"}), "file-differs:/a", 60s).services.empty());
+}
+
 TEST(ReportFilter, KeepsAFinding_AfterARestart) {
   EXPECT_EQ(ReportFilter(report_on({"/a"})).apply(report_on({"/a", "/a/b"}), "", 1s),
             report_on({"/a"}));
