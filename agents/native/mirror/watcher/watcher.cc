@@ -152,7 +152,11 @@ class Watcher {
     const DrbdEvents events = events_.take();
     const auto drbd = read_drbd(settings_.minor.value_or(0));
     const std::optional<DrbdState> state = drbd.value_or(std::nullopt);
-    if (!state) return std::nullopt;
+    if (!state) {
+      base::log(LogLevel::kNotice, mirror_, ": the watcher ends: ",
+                drbd ? "DRBD does not have the device" : drbd.error().message);
+      return std::nullopt;
+    }
     const std::time_t wall = std::time(nullptr);
     std::tm local{};
     localtime_r(&wall, &local);
