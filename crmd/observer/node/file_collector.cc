@@ -164,6 +164,8 @@ void FileCollector::add_mentions(const std::string& path, bool only_certificates
         is_certificate(each) ||
         (!only_certificates && lies_in_any(each, "/etc /home /mnt /opt /srv /usr/local /var/www"));
     if (is_needed) add_named(each);
+    // Without a link to the mirror, the standby would start on a directory of its own.
+    if (!is_needed && lies_in_any(each, "/var/lib /var/spool")) follow(normal_path(each));
     if (each.starts_with("/var/cache/")) named_caches_.insert(normal_path(each));
     if (each.find("log") != std::string::npos) mentions_.insert(each);
   }

@@ -139,6 +139,21 @@ TEST_F(ObservedNode, RequiresTheFolderAboveANamedCache_ButNotTheCache) {
   EXPECT_THAT(differences(profile), testing::ElementsAre("/var/cache/web"));
 }
 
+TEST_F(ObservedNode, RequiresTheLinkFromANamedDataDirectoryToTheMirror) {
+  for (const char* path : {"/usr/local", "/var"}) ASSERT_EQ(mount_memory(path), 0);
+  write("/usr/local/etc/web.conf", "dir /var/lib/web\nstate /var/lib/own\n");
+  write("/opt/mirror/rows", "1");
+  write("/var/lib/own/state", "1");
+  fs::create_symlink("/opt/mirror", "/var/lib/web");
+  memory.usage.note("/usr/local/etc/web.conf", Access::kRead, "m");
+  const Profile profile = describe();
+  fs::remove_all("/var/lib/own");
+  EXPECT_THAT(differences(profile), testing::IsEmpty());
+  fs::remove("/var/lib/web");
+  fs::create_directory("/var/lib/web");
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/var/lib/web"));
+}
+
 TEST_F(ObservedNode, ComparesTheCapabilitiesOfAProgram) {
   write("/opt/server", "");
   fs::permissions("/opt/server", fs::perms::owner_all);
