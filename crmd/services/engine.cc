@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/machines/managed_units.h"
+#include "crmd/services/project_volumes.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/cib/group_mounts.h"
@@ -181,8 +182,12 @@ void EngineKind::plan_release(const EngineSurvey& survey, const Member& member, 
   if (!stops || !survey.has("running")) return;
   work.announcements.push_back(base::cat("The running copy of ", what, " is stopped first."));
   work.stopped.push_back(what);
+  // An earlier service may have left older copies of the volumes.
+  change::Parameters store;
+  if (const std::string path = member.parameter(kVolumesParameter); !path.empty())
+    store.emplace(kVolumesParameter, path);
   work.interruptions.push_back(machines::job_step(base::cat("Stopping ", what, "."), node,
-                                                  agent_job(member, "stop"),
+                                                  agent_job(member, "stop", store),
                                                   start_again(survey.values("running"))));
 }
 

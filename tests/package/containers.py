@@ -311,6 +311,18 @@ volumes: {rows: {}}\n""")
     expect_exit(second, f"{agent} stop && cat /var/lib/docker/volumes/early_rows/_data.before-mirror/log", 0, "local")
 
 
+def replaced_volume(site: rack.Rack) -> None:
+    """After a manual `down` and `up`, the new anonymous volume has the current data. The named one has stayed on the disk."""
+    second = site.nodes[1]
+    agent = "OCF_RESKEY_volumes=/srv/store " + AGENT.replace("20000", "300000").replace(FILE, "/srv/early/compose.yml")
+    expect_exit(second, f"{agent} start && cd /srv/early && docker-compose down && docker-compose up -d", 0)
+    store(second, "early", "/declared/log", "newest")
+    expect_exit(second, f"{agent} stop && {agent} start", 0)
+    scenarios.expect([stored(second, "early", path) for path in ("/rows/log", "/declared/log")], ["local\nmoved", "newest"],
+                     "the files in the volumes")
+    expect_exit(second, f"{agent} stop && cat /srv/store/*declared/log /srv/store/*.replaced/log", 0, "newest\nlocal\nmoved")
+
+
 def set_up(site: rack.Rack) -> None:
     """An image on each node, and a container that is not the cluster's."""
     for node in site.nodes:
@@ -323,5 +335,5 @@ def run_projects(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
         for part in (set_up, without_engine, objections, take_over, failures, side_faults, unmanaged, housekeeping, power,
-                     on_mount, different_containers, volumes, volumes_of_release_5):
+                     on_mount, different_containers, volumes, volumes_of_release_5, replaced_volume):
             part(site)

@@ -17,7 +17,7 @@ from _compose.containers import Container, Failure, run, seconds_left
 
 PARAMETER = os.environ.get("OCF_RESKEY_volumes", "")
 STORE = Path(PARAMETER)
-# The project has run on the store, so a node's own volume never replaces what is there.
+# The project has run on the store, so a node's leftover volume never replaces what is there.
 IN_USE = ".in-use-1"
 DRAFTS = STORE / ".unfinished-1"
 
@@ -44,18 +44,26 @@ def is_anonymous(name: str) -> bool:
     return bool(re.fullmatch("[0-9a-f]{64}", name))
 
 
+def anonymous_volumes(containers: list[Container]) -> dict[str, Volume]:
+    """By Docker's name. The key of each is its first place in the project."""
+    found: dict[str, Volume] = {}
+    for each in sorted(containers, key=lambda container: container.name):
+        for mount in each.mounts:
+            if is_anonymous(mount.get("Name", "")) and each.label("oneoff") != "True":
+                place = [each.label("project"), each.label("service"), each.label("container-number"), mount["Destination"]]
+                key, path = urllib.parse.quote("+".join(place), safe="+"), Path(mount.get("Source", ""))
+                found.setdefault(mount["Name"], Volume(f"{mount['Destination']} in {each.name}", key, path))
+    return found
+
+
 def find_volumes(containers: list[Container], declared: Collection[str]) -> list[Volume]:
     """The anonymous volumes of the containers, and the existing ones among `declared`.
 
     A volume with a driver or options of its own, or with a mount on it, keeps its data elsewhere already."""
     existing = run("docker", "volume", "ls", "--quiet").split() if declared else []
     names = {name: (name, name) for name in existing if name in declared}
-    for each in sorted(containers, key=lambda container: container.name):
-        for mount in each.mounts:
-            if is_anonymous(mount.get("Name", "")) and each.label("oneoff") != "True":
-                place = [each.label("project"), each.label("service"), each.label("container-number"), mount["Destination"]]
-                names.setdefault(mount["Name"], (f"{mount['Destination']} in {each.name}",
-                                                 urllib.parse.quote("+".join(place), safe="+")))
+    for name, volume in anonymous_volumes(containers).items():
+        names.setdefault(name, (volume.title, volume.key))
     shown = json.loads(run("docker", "volume", "inspect", *names)) if names else []
     return [Volume(*names[each["Name"]], Path(each["Mountpoint"])) for each in shown
             if each["Driver"] == "local" and not each.get("Options") and not os.path.ismount(each["Mountpoint"])]
@@ -72,6 +80,7 @@ def copy_to_store(volume: Volume, *options: str) -> None:
         draft.mkdir()
     run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
     draft.rename(STORE / volume.key)
+    (DRAFTS / f"{volume.key} from").unlink(missing_ok=True)
 
 
 def prepare_store() -> None:
@@ -89,6 +98,28 @@ def claim(volume: Volume) -> None:
     note.write_text(node, encoding="utf-8")
 
 
+def set_aside(path: Path, ending: str) -> None:
+    """Renames it, and replaces nothing."""
+    numbers = itertools.chain([""], (f"-{number}" for number in itertools.count(2)))
+    names = (path.with_name(f"{path.name}{ending}{number}") for number in numbers)
+    path.rename(next(name for name in names if not name.exists()))
+
+
+def keep_replacements(running: list[Container]) -> None:
+    """A manual `down` and `up` gives a container new anonymous volumes, which the next start must prefer to the stored ones.
+
+    A stop has just ended the containers `running`. The start makes the copy, because a slow stop gets its node fenced."""
+    replaced = [each for each in anonymous_volumes(running).values()
+                if each.path.is_absolute() and not each.path.is_symlink() and not os.path.ismount(each.path)
+                and each.has_local_data() and (STORE / IN_USE).exists()]
+    for each in replaced:
+        claim(each)
+        if each.is_stored():
+            set_aside(STORE / each.key, ".replaced")
+    if replaced:
+        run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
+
+
 def link(volume: Volume) -> None:
     """The node keeps what it had, beside the link."""
     target = STORE / volume.key
@@ -97,9 +128,7 @@ def link(volume: Volume) -> None:
             return
         volume.path.unlink()
     elif volume.path.exists():
-        endings = itertools.chain([""], (f"-{number}" for number in itertools.count(2)))
-        names = (volume.path.with_name(f"{volume.path.name}.before-mirror{ending}") for ending in endings)
-        volume.path.rename(next(name for name in names if not name.exists()))
+        set_aside(volume.path, ".before-mirror")
     volume.path.symlink_to(target)
 
 
@@ -115,7 +144,6 @@ def move_to_store(containers: list[Container], declared: Collection[str]) -> Non
             claim(each)
         for each in new:
             copy_to_store(each)
-            (DRAFTS / f"{each.key} from").unlink()
     if new or not (STORE / IN_USE).exists():
         (STORE / IN_USE).touch()
         run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
