@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "crmd/machines/retry.h"
+#include "crmd/mirrors/disk.h"
 #include "crmd/mirrors/drbd.h"
 #include "lib/base/strings.h"
 

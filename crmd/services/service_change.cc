@@ -184,7 +184,7 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
       interruptions.insert(interruptions.begin(),
                            early_stop_step(application, early_stops_, differences_, configuration));
     first_starts_.prepare(application, preview);
-    const base::Result<void> done = prepare(preview);
+    base::Result<void> done = prepare(preview);
     if (!done) return done;
     const base::Result<void> guarded = first_starts_.begin(application, preview);
     return guarded ? guarded : base::Result<void>(whole.take_back(guarded.error()));
