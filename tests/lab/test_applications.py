@@ -6,6 +6,7 @@ node1 has the settings and the data. node2 has only what the packages have insta
 import dataclasses
 import re
 
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.lab.service_machines import SECONDS, YES, Machines, ServiceTest
 
@@ -156,7 +157,7 @@ class ExistingApplications(ApplicationTest):
         self.write_and_read(application, ADDRESS)
         self.assertEqual(self.roles(ADDRESS)[0].name, "node2")
         self.wait_healthy()
-        self.exits(1, f"systole service remove app --keep-on node1 {YES}", "systole move app node1")
+        examples.follow("existing-application.md#other-node", lambda line: self.exits(1, line, "systole move app node1"))
         self.leave(application)
 
     def test_apache_with_php_and_mariadb(self) -> None:
