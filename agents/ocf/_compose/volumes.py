@@ -120,6 +120,14 @@ def keep_replacements(running: list[Container]) -> None:
         run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
 
 
+def copy_claimed(containers: list[Container]) -> None:
+    """For the time before Compose replaces the containers, because version 1 can drop their anonymous volumes."""
+    for each in anonymous_volumes(containers).values():
+        if (DRAFTS / f"{each.key} from").exists() and not each.is_stored():
+            claim(each)
+            copy_to_store(each)
+
+
 def link(volume: Volume) -> None:
     """The node keeps what it had, beside the link."""
     target = STORE / volume.key
