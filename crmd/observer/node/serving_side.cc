@@ -135,6 +135,8 @@ class Profiler {
     const Usage& usage = memory_.usage;
     for (const bool is_system : {true, false}) {
       for (const auto& [path, reader] : usage.read) {
+        // Each instance of a clone has data of its own, which a replica may only be reading.
+        if (service_.is_cloned && lies_in_any(path, "/var/lib /var/spool")) continue;
         if (lies_in_any(path, "/etc /usr") == is_system) files_.add_read(path, reader);
       }
     }

@@ -154,6 +154,15 @@ TEST_F(ObservedNode, RequiresTheLinkFromANamedDataDirectoryToTheMirror) {
   EXPECT_THAT(differences(profile), testing::ElementsAre("/var/lib/web"));
 }
 
+TEST_F(ObservedNode, DoesNotCompareTheDataOfAClonesInstances) {
+  ASSERT_EQ(mount_memory("/var"), 0);
+  write("/var/lib/db/wal/1", "one");
+  memory.usage.note("/var/lib/db/wal/1", Access::kRead, "m");
+  EXPECT_TRUE(describe().needs.files.contains("/var/lib/db/wal/1"));
+  services[0].is_cloned = true;
+  EXPECT_FALSE(describe().needs.files.contains("/var/lib/db/wal/1"));
+}
+
 TEST_F(ObservedNode, ComparesTheCapabilitiesOfAProgram) {
   write("/opt/server", "");
   fs::permissions("/opt/server", fs::perms::owner_all);
