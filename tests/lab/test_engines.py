@@ -17,6 +17,7 @@ services:
     volumes: ["./data:/data", "rows:/rows"]
 volumes: {rows: {}}
 """
+IN_VOLUME = "docker run --rm --network none --volume app_rows:/rows localhost/app /busybox"
 FIRST = f"--prefer node1 {YES}"
 DOCKER_SETTINGS = '{"iptables": false, "bridge": "none", "storage-driver": "vfs"}'
 
@@ -65,7 +66,20 @@ class EnginesOnMirrors(ServiceTest):
         self.exits(0, "cd /srv/app && docker-compose up -d")
         self.exits(0, f"systole service add app --mirror /dev/sdb,/srv/app --compose /srv/app/compose.yml {FIRST}")
         self.fail_over("app", "/busybox sleep 9999", "wc -l </srv/app/data/log")
-        self.exits(0, f"systole stop app {YES}")
+        self.wait(lambda: self.lab.nodes[0].run("wc -l </srv/app/data/log").stdout.strip() == "4", "the fourth start is counted")
+        self.deploy_carelessly()
+        self.exits(0, f"systole stop app-compose {YES}")
+        self.deploy_carelessly()
+        self.exits(0, f"{IN_VOLUME} sh -c 'echo restored >>/rows/log'")
+        self.exits(0, f"systole start app-compose {YES} && systole service remove app --keep-on node1 {YES}")
+        self.exits(0, f"{IN_VOLUME} head -n 5 /rows/log", "started\n" * 4 + "restored\n")
+        self.exits(0, f"{IN_VOLUME} touch /rows/log && cd /srv/app && docker-compose stop")
+
+    def deploy_carelessly(self) -> None:
+        """Root changes everything in the project's directory. The volume keeps its data, and a backup still finds them."""
+        self.exits(0, "chown -R nobody /srv/app; rm -rf /srv/app/systole_data; cat /srv/app/systole_data/volumes/app_rows/log",
+                   "started\n" * 4)
+        self.exits(0, f"{IN_VOLUME} stat -c 'owner %u' /rows/log", "owner 0")
 
     def test_guest(self) -> None:
         """Only node1 knows the guest."""

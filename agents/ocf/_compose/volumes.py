@@ -13,13 +13,19 @@ import urllib.parse
 from collections.abc import Collection
 from pathlib import Path
 
+from _compose import protection
 from _compose.containers import Container, Failure, run, seconds_left
 
 PARAMETER = os.environ.get("OCF_RESKEY_volumes", "")
 STORE = Path(PARAMETER)
 # The project has run on the store, so a node's leftover volume never replaces what is there.
 IN_USE = ".in-use-1"
-DRAFTS = STORE / ".unfinished-1"
+DRAFTS = ".unfinished-1"
+
+
+def in_store(*names: str) -> Path:
+    """A path in the store that can be changed."""
+    return protection.writable(STORE).joinpath(*names)
 
 
 @dataclasses.dataclass
@@ -71,7 +77,7 @@ def find_volumes(containers: list[Container], declared: Collection[str]) -> list
 
 def copy_to_store(volume: Volume, *options: str) -> None:
     """The copy gets its name only when it is complete and on the disk."""
-    draft = DRAFTS / volume.key
+    draft = in_store(DRAFTS, volume.key)
     shutil.rmtree(draft, ignore_errors=True)
     if volume.path.is_dir():
         run("cp", "--archive", *options, "--no-target-directory", "--", str(volume.path.resolve()), str(draft),
@@ -79,22 +85,25 @@ def copy_to_store(volume: Volume, *options: str) -> None:
     else:
         draft.mkdir()
     run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
-    draft.rename(STORE / volume.key)
-    (DRAFTS / f"{volume.key} from").unlink(missing_ok=True)
+    draft.rename(in_store(volume.key))
+    in_store(DRAFTS, f"{volume.key} from").unlink(missing_ok=True)
 
 
 def prepare_store() -> None:
     """Only root may enter it, as with Docker's own directory."""
     STORE.mkdir(mode=0o700, parents=True, exist_ok=True)
-    DRAFTS.mkdir(exist_ok=True)
+    # An earlier start may have been interrupted between the two mounts.
+    if (STORE / IN_USE).exists():
+        protection.protect(STORE)
+    in_store(DRAFTS).mkdir(exist_ok=True)
 
 
 def claim(volume: Volume) -> None:
     """If the copy fails, the next node must not put its own empty volume in the place of this one."""
-    note, node = DRAFTS / f"{volume.key} from", os.uname().nodename
+    note, node = in_store(DRAFTS, f"{volume.key} from"), os.uname().nodename
     if note.exists() and (other := note.read_text(encoding="utf-8")) != node:
         raise Failure(f"{other} has not finished copying the volume {volume.title}; start the service there, or delete "
-                      f"{DRAFTS} to do without its data")
+                      f"{note.parent} to do without its data")
     note.write_text(node, encoding="utf-8")
 
 
@@ -115,7 +124,7 @@ def keep_replacements(running: list[Container]) -> None:
     for each in replaced:
         claim(each)
         if each.is_stored():
-            set_aside(STORE / each.key, ".replaced")
+            set_aside(in_store(each.key), ".replaced")
     if replaced:
         run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
 
@@ -123,14 +132,14 @@ def keep_replacements(running: list[Container]) -> None:
 def copy_claimed(containers: list[Container]) -> None:
     """For the time before Compose replaces the containers, because version 1 can drop their anonymous volumes."""
     for each in anonymous_volumes(containers).values():
-        if (DRAFTS / f"{each.key} from").exists() and not each.is_stored():
+        if in_store(DRAFTS, f"{each.key} from").exists() and not each.is_stored():
             claim(each)
             copy_to_store(each)
 
 
 def link(volume: Volume) -> None:
     """The node keeps what it had, beside the link."""
-    target = STORE / volume.key
+    target = protection.entrance_of(STORE) / volume.key
     if volume.path.is_symlink():
         if Path(os.readlink(volume.path)) == target:
             return
@@ -153,15 +162,16 @@ def move_to_store(containers: list[Container], declared: Collection[str]) -> Non
         for each in new:
             copy_to_store(each)
     if new or not (STORE / IN_USE).exists():
-        (STORE / IN_USE).touch()
+        in_store(IN_USE).touch()
         run("sync", "--file-system", str(STORE), seconds=seconds_left(0.05))
+    protection.protect(STORE)
     for each in volumes:
         link(each)
 
 
 def discard() -> None:
     """Deletes the copies of collect(), unless the project has run on them."""
-    if DRAFTS.is_dir() and not (STORE / IN_USE).exists():
+    if in_store(DRAFTS).is_dir() and not (STORE / IN_USE).exists():
         shutil.rmtree(STORE)
 
 
