@@ -47,6 +47,14 @@ class Storage(MirrorTest):
             self.clients.wait_for_commits()
         self.assert_whole()
 
+    def test_a_watcher_outlasts_failed_reads(self):
+        """Without descriptors, it cannot open /proc/drbd for some seconds. A successor would have no lease."""
+        find = "pgrep --oldest --exact systole-mirror"
+        watcher = self.standby.run(find).stdout.strip()
+        self.standby.run(f"prlimit --pid {watcher} --nofile=3: && sleep 4 && prlimit --pid {watcher} --nofile=1024:")
+        self.assert_whole()
+        self.assertEqual(self.standby.run(find).stdout.strip(), watcher)
+
     def test_a_stalled_primary_fails_over(self):
         """A new limit needs no restart."""
         self.systole(self.primary, "set db-drbd stall_limit=25s --yes")

@@ -84,9 +84,9 @@ void EventFeed::read_pipe() {
   }
 }
 
-DrbdEvents EventFeed::take() {
+DrbdEvents EventFeed::collect() {
   read_pipe();
-  return std::exchange(events_, {});
+  return events_;
 }
 
 }  // namespace systole::mirror

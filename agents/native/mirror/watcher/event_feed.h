@@ -18,8 +18,9 @@ class EventFeed {
   EventFeed(const EventFeed&) = delete;
   EventFeed& operator=(const EventFeed&) = delete;
 
-  /// All events since the last call, including those that are still in the pipe.
-  DrbdEvents take();
+  /// All events since clear(), including those that are still in the pipe.
+  DrbdEvents collect();
+  void clear() { events_ = {}; }
 
  private:
   base::Result<void> spawn();

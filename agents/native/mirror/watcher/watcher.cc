@@ -144,39 +144,43 @@ class Watcher {
 
   /// The order matters. An event must not be newer than the state, and the state not newer than the
   /// time: a pause in between would renew the lease from a link that has long been dead.
-  std::optional<Observation> observe(Request request) {
+  /// Nothing if DRBD does not have the device.
+  base::Result<std::optional<Observation>> observe(Request request) {
     const WriteCounts counts =
         counts_.observe(time_since_boot(), cluster_.peer_node == PeerNode::kOnline,
                         request == Request::kConnect || request == Request::kPromote);
     const WitnessFacts witness = ask_guard();
-    const DrbdEvents events = events_.take();
+    const DrbdEvents events = events_.collect();
     const auto drbd = read_drbd(settings_.minor.value_or(0));
-    const std::optional<DrbdState> state = drbd.value_or(std::nullopt);
-    if (!state) {
-      base::log(LogLevel::kNotice, mirror_, ": the watcher ends: ",
-                drbd ? "DRBD does not have the device" : drbd.error().message);
-      return std::nullopt;
-    }
+    if (!drbd) return drbd.error();
+    const std::optional<DrbdState>& state = *drbd;
+    if (!state) return std::optional<Observation>();
+    events_.clear();
     const std::time_t wall = std::time(nullptr);
     std::tm local{};
     localtime_r(&wall, &local);
-    return Observation{.now = time_since_boot(),
-                       .wall_seconds = wall,
-                       .local_hour = local.tm_hour,
-                       .drbd = *state,
-                       .events = events,
-                       .cluster = cluster_,
-                       .activity = probe_.activity(),
-                       .file_system = probe_.file_system(),
-                       .is_job_running = runner_.running() > 0,
-                       .was_invalidated = std::exchange(was_invalidated_, false),
-                       .witness = witness,
-                       .counts = counts};
+    return std::optional(Observation{.now = time_since_boot(),
+                                     .wall_seconds = wall,
+                                     .local_hour = local.tm_hour,
+                                     .drbd = *state,
+                                     .events = events,
+                                     .cluster = cluster_,
+                                     .activity = probe_.activity(),
+                                     .file_system = probe_.file_system(),
+                                     .is_job_running = runner_.running() > 0,
+                                     .was_invalidated = std::exchange(was_invalidated_, false),
+                                     .witness = witness,
+                                     .counts = counts});
   }
 
   Answer step(Request request = Request::kNone) {
-    const std::optional<Observation> seen = observe(request);
+    const auto observed = observe(request);
+    warn_if_failed(observed);
+    // To the rules, a step that is left out is a pause of the watcher. It renews no lease.
+    if (!observed) return Answer::kWait;
+    const std::optional<Observation>& seen = *observed;
     if (!seen) {
+      base::log(LogLevel::kNotice, mirror_, ": the watcher ends: DRBD does not have the device");
       // The lease must not outlive the device. The agent's monitor starts a watcher when needed.
       publish({.state = "stopped"}, time_since_boot());
       loop_.stop();
