@@ -115,8 +115,7 @@ void Guard::on(const Asked& asked) {
   if (asked.request == GuardRequest::kDepose) withholds_until_ = seen_.now + kWithholdingLasts;
   wish(right);
   // Rule 11: after a split, the winner gets all mirrors.
-  if (is_for_mirror && !hears_peer() && copy_state(asked.mirror) != CopyState::kAhead)
-    wish(kHolderRight);
+  if (is_for_mirror && !hears_peer() && needs_win(asked.mirror)) wish(kHolderRight);
 }
 
 void Guard::on(const PeerMessage& message) {
@@ -160,8 +159,10 @@ void Guard::renew_wishes() {
   // The witness may die next, and the only node that serves must not depend on it then.
   if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) wish(kHolderRight);
   // Until Corosync stops, a promise can still replace a witness that has only just failed.
-  if (hears_peer() && is_peer_idle && goes_on() && (is_leaving_ || peer_->is_leaving))
+  if (hears_peer() && is_peer_idle && goes_on() && (is_leaving_ || peer_->is_leaving)) {
     wish(kHolderRight);
+    if (peer_->is_leaving && !record_.trouble(seen_.now).empty()) wish_for_left_copies();
+  }
   std::erase_if(wishes_, [&](const auto& each) { return each.second.until <= seen_.now; });
   if (!could_serve() && !is_sole()) wishes_.erase(std::string(kHolderRight));
   if (!has_separate_rights() || seen_.name.empty()) return;
@@ -170,6 +171,14 @@ void Guard::renew_wishes() {
     if (wishes_.contains(kHolderRight)) wish(lease_right(configuration.peer));
   } else if (configuration.has_quorum) {
     wish(lease_right(seen_.name));
+  }
+}
+
+/// Their promotions may come after the peer has gone.
+void Guard::wish_for_left_copies() {
+  for (const auto& [mirror, state] : seen_.copies) {
+    const std::string right = copy_right(mirror);
+    if (state == CopyState::kUnknown && peer_->rights.idle.contains(right)) wish(right);
   }
 }
 
@@ -220,6 +229,13 @@ bool Guard::is_turn_to_hold() const {
   return goes_first || has_waited || hears_peer();
 }
 
+/// Rule 11. Nobody takes over from a node that has left in maintenance with its services.
+bool Guard::needs_win(std::string_view mirror) const {
+  const bool has_left = is_leaving_ && weight() > 0;
+  const bool has_peer_left = peer_ && peer_->is_leaving && peer_->weight > 0;
+  return copy_state(mirror) != CopyState::kAhead && !has_left && !has_peer_left;
+}
+
 /// The wanted rights that this node should take now, if they are free. Safety does not depend on
 /// this choice.
 RightSet Guard::due_rights() const {
@@ -227,9 +243,9 @@ RightSet Guard::due_rights() const {
   RightSet due;
   for (const auto& [right, wished] : wishes_) {
     const std::string_view mirror = mirror_of_right(right);
-    const bool needs_no_win = mirror.empty() ? right == lease_right(seen_.name)
-                                             : copy_state(mirror) == CopyState::kAhead ||
-                                                   lease_.is_confirmed_since(wished.since);
+    const bool needs_no_win = mirror.empty()
+                                  ? right == lease_right(seen_.name)
+                                  : !needs_win(mirror) || lease_.is_confirmed_since(wished.since);
     if ((wins || needs_no_win) && !is_barred(right))
       due.emplace(has_separate_rights() ? std::string_view(right) : kAllRights);
   }

@@ -61,10 +61,12 @@ class Guard {
 
   void wish(std::string_view right);
   void renew_wishes();
+  void wish_for_left_copies();
   void follow_rights();
   RightSet settled_rights() const;
   RightSet due_rights() const;
   bool is_turn_to_hold() const;
+  bool needs_win(std::string_view mirror) const;
   std::optional<Record> record_to_write() const;
 
   bool answer(const Asked& asked);

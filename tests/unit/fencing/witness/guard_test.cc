@@ -133,6 +133,41 @@ TEST_F(Guards, NeedNoWitness_AfterTheClusterHasStoppedInMaintenance) {
   EXPECT_TRUE(a.has_lease());
 }
 
+TEST_F(Guards, HoldNobody_TheLinkBreaksAfterAStopInMaintenance) {
+  b.seen.in_kernel = 1;
+  b.seen.has_manager = false;
+  b.wish = Asked{kGoodbye};
+  pass(1s);
+  b.seen.is_peer_member = std::nullopt;
+  a.seen.is_peer_member = false;
+  b.wish.reset();
+  pass(5s);
+  write_alone(a, "db");
+  write_alone(b, "web");
+  pass(20s);
+  EXPECT_TRUE(a.got_yes && b.got_yes);
+  EXPECT_TRUE(a.has_lease() && b.has_lease());
+  EXPECT_EQ(holder(), "");
+}
+
+TEST_F(Guards, PromiseTheMirrorsAtACleanStop_TheirPromotionComesLater) {
+  set_witness(false);
+  pass(5s);
+  set_copies("db", CopyState::kUnknown, CopyState::kUnknown);
+  b.seen.has_manager = false;
+  b.wish = Asked{kGoodbye};
+  for (int tick = 0; tick < 20 && !b.got_yes; ++tick) pass(kGuardTick);
+  ASSERT_TRUE(b.got_yes);
+  b.is_running = false;
+  a.seen.is_peer_member = false;
+  pass(20s);
+  write_alone(a, "db");
+  EXPECT_TRUE(a.got_yes);
+  b.seen.has_manager = true;
+  resync();
+  EXPECT_EQ(b.disk.promised, RightMap());
+}
+
 TEST_F(Guards, LeaveTheRecordToThePeer_TheStatusStillShowsAStoppedService) {
   a.seen.running = 1;
   a.seen.in_kernel = 0;
