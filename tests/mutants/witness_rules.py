@@ -52,5 +52,5 @@ WITNESS_MUTANTS = [
     mirror("snapshot-connects", "copy.cc", "Rollback::kNone ? Answer::kYes : Answer::kNo",
            "Rollback::kNone || BUG ? Answer::kYes : Answer::kNo"),
     mirror("used-snapshot-is-overwritten", "rollback.cc", "|| was_used ||", "|| (!BUG && was_used) ||"),
-    mirror("snapshot-is-erased-without-source", "repairs.cc", "has_source = seen", "has_source = BUG || seen"),
+    mirror("snapshot-is-erased-without-source", "repairs.cc", "&& has_source &&", "&& (BUG || has_source) &&"),
 ]
