@@ -2,6 +2,7 @@
 
 import os
 import time
+import unittest
 
 from tests.harness import lab as labs
 from tests.lab import mirror_disks, witness
@@ -65,6 +66,29 @@ class WithWitness(MirrorTest):
         self.assertIn(f"The system disk of {self.standby.name} is not writable", problem["message"])
         self.standby.kill()
         self.standby.start()
+        self.assert_whole()
+
+    @unittest.skipIf(os.environ.get("LAB_STAGE"), "only the packages make Corosync start the guard")
+    def test_a_node_with_corosync_alone_can_be_fenced(self):
+        """Its cluster manager is disabled. The other node waits for it until it dies."""
+        self.standby.run("systemctl disable pacemaker && sync")
+        for node in self.site.nodes:
+            node.kill()
+        for node in self.site.nodes:
+            node.start()
+        labs.wait_until(lambda: "hears-peer" in self.primary.ask(witness.REPORT), SECONDS, "both guards run", 2)
+        self.standby.run("systemctl enable pacemaker && sync")
+        self.standby.kill()
+        self.clients.wait_for_commits()
+        self.standby.start()
+        self.assert_whole()
+
+    def test_a_fencing_by_hand_warns_of_a_dead_witness(self):
+        """Nobody answers the question, so nothing is fenced."""
+        self.site.witness.kill()
+        labs.wait_until(lambda: "trouble=" in self.primary.ask(witness.REPORT), SECONDS, "the witness is silent", 1)
+        self.systole(self.primary, f"fence node {self.standby.name}", "all services stop until", code=1)
+        self.site.witness.start()
         self.assert_whole()
 
     def test_a_node_whose_storage_has_failed_does_not_serve_alone(self):

@@ -8,6 +8,7 @@
 #include "crmd/fences/questions.h"
 #include "crmd/machines/runner.h"
 #include "lib/base/strings.h"
+#include "lib/witness/board.h"
 #include "policy/status/node_named.h"
 
 namespace systole::crmd::fence_command {
@@ -20,6 +21,11 @@ base::Result<void> fence_by_hand(const cli::Call& call, const policy::Status& st
   const std::string name(node.name);
   const bool stays_off = status.options.fence_with_off;
   const bool may_race = status.quorate && node.unclean && !node.online;
+  const std::optional<witness::Board> board = witness::BoardReader().read();
+  if (node.online && board && board->is_armed && !board->report.trouble.empty()) {
+    runner.say(base::cat("The witness does not work, so all services stop until ", name,
+                         " has rejoined. A reboot of ", name, " would keep them running."));
+  }
   auto done =
       fences::ask_unless_yes(call, base::cat(name, stays_off ? " is switched off" : " is reset",
                                              may_race ? " after the fence delay" : " at once",
