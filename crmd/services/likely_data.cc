@@ -23,6 +23,12 @@ std::set<std::string> conventional_directories(machines::Machine& node, const st
   return found;
 }
 
+/// A directory that is a link has its data elsewhere, and a mirror takes only the real one.
+std::string real_directory(machines::Machine& node, const std::string& directory) {
+  const std::string real = node.run({{"realpath", "-e", "--", directory}}).value_or("");
+  return real.starts_with('/') ? std::string(base::trim(real)) : directory;
+}
+
 bool holds_data(machines::Machine& node, const std::string& directory) {
   if (observer::classify(directory + "/") != observer::PathClass::kOrdinary) return false;
   // A queue is empty most of the time.
@@ -43,8 +49,10 @@ std::set<std::string> likely_data_directories(machines::Machine& node,
                                               const observer::Service& service,
                                               const observer::ClusterFacts& cluster) {
   std::set<std::string> found;
-  for (const std::string& unit : service.names_of(observer::Member::Kind::kUnit))
-    found.merge(conventional_directories(node, unit));
+  for (const std::string& unit : service.names_of(observer::Member::Kind::kUnit)) {
+    for (const std::string& directory : conventional_directories(node, unit))
+      found.insert(real_directory(node, directory));
+  }
   std::erase_if(found, [&](const std::string& directory) {
     const auto overlaps = [&](const std::string& mount) {
       return observer::lies_in(directory, mount) || observer::lies_in(mount, directory);

@@ -191,6 +191,15 @@ class DirectoriesAndFailures(ApplicationTest):
         """Its copy takes long enough to be interrupted."""
         self.exits(0, f"mkdir -p {directory} && cd {directory} && seq 5000 | xargs touch && echo first >letter")
 
+    def test_0_a_warning_names_the_directory_behind_a_link(self) -> None:
+        """A mirror refuses the link itself."""
+        self.exits(0, "mkdir -p /srv/real/redis /srv/empty && echo data >/srv/real/redis/dump.rdb && "
+                      "mv /var/lib/redis /var/lib/redis.away && ln -s /srv/real/redis /var/lib/redis")
+        self.addCleanup(self.exits, 0, "rm /var/lib/redis && mv /var/lib/redis.away /var/lib/redis")
+        plan = "systole service add app --unit redis-server --dry-run --mirror /dev/sdb,"
+        self.assertIn("add --mirror /srv/real/redis", self.lab.nodes[0].run(plan + "/srv/empty", check=False).stdout)
+        self.assertNotIn("to move it too", self.lab.nodes[0].run(plan + "/srv/real", check=False).stdout)
+
     def test_1_a_failed_first_start_is_taken_back(self) -> None:
         """Redis starts and is written to, and then the second unit fails."""
         self.install(CACHE)
