@@ -5,7 +5,7 @@ units of systemd run as resources, and our own commands set up clusters.
 Usage: python3 -m tests.package.run --packages DIR --work DIR [--debian 12|13] [TEST...].
 DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
-The test "upgrade" exists if LAB_RELEASE_5_PACKAGES names the folder with the packages of release 0.5.
+The tests "upgrade" and "upgrade-services" exist if LAB_RELEASE_5_PACKAGES names the folder with the packages of release 0.5.
 """
 
 import argparse
@@ -18,7 +18,7 @@ from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.package import (bad_days, cluster_commands, containers, fence_devices, fence_levels, first_cluster, first_year,
                            footprint, foreign_cluster, founding, guests, habits, live, manual, pair, playbook, reconfiguring,
-                           remote, scenarios, service_values, services, streaming, units, witness)
+                           remote, scenarios, service_upgrade, service_values, services, streaming, units, witness)
 
 TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
@@ -28,7 +28,7 @@ TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.s
          "tasks": first_year.tasks, "drills": first_year.drills, "streaming": streaming.switch_and_fail_over,
          "tutorial": first_cluster.follow_page_only, **fence_devices.TESTS,
          "reconfigure": reconfiguring.reconfigure, "witness": witness.live_with_witness,
-         "values": service_values.keep_services_as_values,
+         "values": service_values.keep_services_as_values, **service_upgrade.TESTS,
          "manual": manual.with_ipmi, "manual-witness": manual.with_witness,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
