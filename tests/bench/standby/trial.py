@@ -1,7 +1,6 @@
 """Causes a batch of drifts, follows the advice of the status, cuts the power, and asks the clients."""
 
 import re
-import shlex
 import time
 from collections.abc import Sequence
 
@@ -54,14 +53,13 @@ class Trial:
         return named
 
     def repair(self, problem: Problem) -> None:
-        """Types the command unchanged on a terminal, and answers its questions with yes. Each command runs once."""
+        """Runs the command of a problem, unless it has run before."""
         site = self.site
         node = next((each for each in site.nodes if each.name == problem.repair_node), site.serving)
         if not problem.repair or (node.name, problem.repair) in self.repairs:
             return
         self.repairs.add((node.name, problem.repair))
-        done = site.run(node, f"while sleep 2; do echo y; done | timeout {REPAIR_SECONDS} script --quiet --return --echo never "
-                              f"--command {shlex.quote(problem.repair)} /dev/null", check=False)
+        done = site.run(node, problem.typed_repair(REPAIR_SECONDS), check=False)
         say(f"{node.name}# {problem.repair}" + (f"\n{done.stdout}[exit {done.returncode}]" if done.returncode else ""))
         if site.run(site.standby, "systemctl is-system-running", check=False).stdout.strip() not in ("running", "degraded"):
             site.await_reboot()

@@ -2,6 +2,7 @@
 
 import dataclasses
 import re
+import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -33,6 +34,11 @@ class Problem:
     def names(self, pattern: str) -> bool:
         """Whether it is a problem of readiness that tells a person about this."""
         return bool(self.rule and re.search(pattern, without_advice(self.message)))
+
+    def typed_repair(self, seconds: float) -> str:
+        """A script that types the repair unchanged on a terminal, and answers its questions with yes."""
+        return (f"while sleep 2; do echo y; done | timeout {seconds} script --quiet --return --echo never "
+                f"--command {shlex.quote(self.repair)} /dev/null")
 
     def __str__(self) -> str:
         return f"{self.rule}: {without_advice(self.message)} [{self.repair_node or 'any node'}# {self.repair}]"

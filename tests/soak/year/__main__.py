@@ -18,7 +18,7 @@ from tests.bench.days.mirror.runner import logging
 from tests.bench.days.runner import LOGS, SITE_ERRORS
 from tests.bench.days.site import IPMI, WITNESS
 from tests.lab import image, mirror_ipmi
-from tests.soak.year import events, trial, verdict
+from tests.soak.year import alerts, events, trial, verdict
 from tests.soak.year.site import KIND, Site
 
 FULL_YEAR = 50  # events
@@ -27,7 +27,8 @@ FULL_YEAR = 50  # events
 def parse_arguments() -> argparse.Namespace:
     """Replaces the number of the events by their list."""
     parser = argparse.ArgumentParser(prog="./dev soak year", description=__doc__)
-    parser.add_argument("names", nargs="*", metavar="EVENT", help="ROW, TASK or TASK+ROW, instead of the events of the seed")
+    parser.add_argument("names", nargs="*", metavar="EVENT",
+                        help="[DRIFT+][broken+]ROW, with TASK or TASK+ROW for ROW, instead of the events of the seed")
     parser.add_argument("--device", choices=(IPMI, WITNESS), default=IPMI, help="the fencing (default: ipmi)")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="(default: random)")
     parser.add_argument("--events", type=int, default=FULL_YEAR, help="the last event (default: %(default)s)")
@@ -61,11 +62,11 @@ def set_up(args: argparse.Namespace, stack: contextlib.ExitStack) -> Site:
     else:
         site.power_device_command = mirror_ipmi.add_command(site.lab)
         stack.enter_context(mirror_ipmi.devices(site.lab))
+    site.record_alerts()
     disks = args.disks and args.disks / f"year-{args.device}-{made.disk.stat().st_mtime}"
     with logging(site, args.work, f"{site.lab.name}-set-up"):
         if not disks or not disks.exists():
-            # These machines are slow.
-            site.set_up("--tolerate 6s")
+            site.set_up()
             if disks:
                 site.save(disks)
         if disks:
@@ -93,7 +94,7 @@ def live(args: argparse.Namespace, stack: contextlib.ExitStack) -> bool:
             event, seen, record = trial.observe(site, drawn, clients)
             found = verdict.findings(event, seen, record)
             texts += [summary(event, seen, found), f"The addresses were on {record.before}, and are on {record.after}.",
-                      report.timeline(seen)]
+                      report.timeline(seen), alerts.timeline(record.alerts)]
             print(texts[0], flush=True)
         passed, predictions = passed + (not found), predictions + record.is_promised
         if record.problems or seen.lost_commits != 0:

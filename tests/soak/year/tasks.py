@@ -10,7 +10,7 @@ from tests.bench.days.mirror import faults
 from tests.harness import lab as labs
 from tests.lab.mirror_machines import Machine
 from tests.lab.mirror_site import SECONDS, YES, Mirror
-from tests.soak.year.site import BROKEN, Site
+from tests.soak.year.site import Site
 
 
 @dataclasses.dataclass
@@ -96,13 +96,8 @@ class Administrator:
         self.change("restore /root/cluster.tar.gz")
 
     def drill(self) -> None:
-        """A drill needs a healthy cluster, so the broken service is switched off meanwhile."""
-        self.change(f"stop {BROKEN}")
-        self.change(f"cleanup {BROKEN}")
-        try:
-            self.run(f"systole drill {self.service.name} --yes")
-        finally:
-            self.run(f"crm_resource --resource {BROKEN} --meta --delete-parameter target-role")
+        """Moves the service to the other node and back."""
+        self.run(f"systole drill {self.service.name} --yes")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -111,18 +106,20 @@ class Task:
 
     work: Callable[[Administrator], None]
     stops: str  # "nothing", the "service", or all on the "other node"
-    can_overlap: bool = True
+    needs_health: bool = False  # so it comes with neither a fault nor the broken service
+    interruptions: int = 1  # of each service that it stops
+    is_planned: bool = True  # the cluster knows of it, so it must announce no problem
 
 
 TASKS = {
     "patch": Task(Administrator.patch, "other node"),
     "maintain-service": Task(Administrator.maintain_service, "service"),
     "maintain-cluster": Task(Administrator.maintain_cluster, "nothing"),
-    "restart-by-hand": Task(Administrator.restart_by_hand, "service"),
+    "restart-by-hand": Task(Administrator.restart_by_hand, "service", is_planned=False),
     "restart": Task(Administrator.restart, "service"),
     "move": Task(Administrator.move, "service"),
     "apply": Task(Administrator.apply, "nothing"),
     "backup": Task(Administrator.back_up, "nothing"),
     # A drill ends at the first unexpected event, and refuses to start after one.
-    "drill": Task(Administrator.drill, "service", can_overlap=False),
+    "drill": Task(Administrator.drill, "service", needs_health=True, interruptions=2),
 }

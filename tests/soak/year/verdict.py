@@ -8,7 +8,11 @@ from typing import Any
 from tests.bench.days.mirror import outcome
 from tests.bench.days.rows import NODES, Day
 from tests.bench.days.server import State
+from tests.lab.mirror_site import DB, MAIL
+from tests.soak.year import alerts, drifts, promises
+from tests.soak.year.alerts import Alert
 from tests.soak.year.events import Event
+from tests.soak.year.promises import Person, Promise
 from tests.soak.year.tasks import TASKS
 
 # The kind of failure in `systole what-if` that a row is. A pulled plug also kills the node's fence device, if it has one.
@@ -22,12 +26,10 @@ MILD_FAULTS = (*DATABASE_FAULTS[1:], "standby-stalls", "both-stall", "slow-disk"
 WIDER_FAULTS = ("one-returns", "stale-returns", "witness-lost-reboot")
 # A stateless address has lost its network too, and rightly starts on the node whose port returns first.
 SWITCH_RESTARTS = ("switch-restart", "long-switch-restart")
-# A command can keep the single processor of a node busy for several seconds.
-PAUSE_SECONDS = 15
 
 
 @dataclasses.dataclass(frozen=True)
-class Record:
+class Record:  # pylint: disable=too-many-instance-attributes  # Each has another source.
     """What happened to the services, beside the observations of a mirror's day."""
 
     before: Mapping[str, Sequence[str]]  # the holders of each service's address
@@ -37,6 +39,8 @@ class Record:
     is_promised: bool = False
     has_survived: bool = True  # all clients were served again without a person
     problems: Sequence[str] = ()  # of the status at the end
+    repairs: Sequence[str] = ()  # what the person had to do, apart from `systole cleanup`
+    alerts: Sequence[Alert] | None = None  # None if they were not recorded
 
 
 def is_promised(day: Day, prediction: Mapping[str, Any], services: Iterable[str]) -> bool:
@@ -83,8 +87,67 @@ def needless_harm(event: Event, seen: outcome.Observations, record: Record) -> l
         # After a fault, writes may have to wait for the other copy.
         elif row in (None, "witness-lost") or (row in MILD_FAULTS and service != "db"):
             found += [f"{service} did not answer for {end - begin:.0f} s without cause" for begin, end
-                      in outcome.gaps(itertools.chain(*seen.commits[service]), seen.day) if end - begin > PAUSE_SECONDS]
+                      in outcome.gaps(itertools.chain(*seen.commits[service]), seen.day) if end - begin > promises.PAUSE]
     return found
+
+
+def promise_of(event: Event, before: Mapping[str, Sequence[str]]) -> Promise:
+    """What the manual promises for an event. `before` has the holders of each service's address."""
+    repeats = (TASKS[event.task].interruptions - 1) * promises.RESTART if event.task else 0
+    if not event.day:
+        return Promise(repeats)
+    row = promises.of_day(event.day)
+    if event.task:
+        # The fault ends, so no person is needed. But the recovery may have to wait for the victim and for the rest of the task,
+        # which can also take down the node that would send an alert.
+        return Promise(repeats + promises.BOOT + row.wait + promises.RESTART, needs_end=True)
+    if row.person is Person.RESCUE_VICTIMS_SERVICES:
+        is_serving = any(set(before[each.name]) & set(event.day.victims) for each in (DB, MAIL))
+        return dataclasses.replace(row, person=Person.RESCUE if is_serving else Person.NOTHING)
+    return row
+
+
+def outage_limit(event: Event, seen: outcome.Observations, record: Record, service: str) -> float:
+    """The seconds for which a service may be unavailable in the whole event."""
+    promise, day = promise_of(event, record.before), event.day
+    limit = promise.wait
+    if promise.needs_end:
+        # If a victim stays down, the fault ends only after the service has returned.
+        limit += seen.fault_ended - seen.day[0] if day.recovering == day.victims else day.length
+    if promise.person is Person.RESCUE and not record.has_survived:
+        limit += day.patience + promises.HELP
+    down = {change.node for change in seen.changes if change.after is not State.RUNNING}
+    holders = record.before[service]
+    is_restarted = record.starts.get(service) or record.after[service] != holders or down & set(holders)
+    return limit + (promises.RESTART if is_restarted else promises.PAUSE)
+
+
+def unavailability(event: Event, seen: outcome.Observations, record: Record) -> list[str]:
+    """The outages that are too long, and the work of a person that the manual does not ask for."""
+    found = []
+    for service, sides in seen.commits.items():
+        lengths = [end - begin for begin, end in outcome.gaps(itertools.chain(*sides), seen.day)]
+        lost, limit = sum(each for each in lengths if each > promises.PAUSE), outage_limit(event, seen, record, service)
+        if lost > limit:
+            found.append(f"{service} was down for {lost:.0f} s, and its limit is {limit:.0f} s")
+    person = promise_of(event, record.before).person
+    if not record.has_survived and person is not Person.RESCUE:
+        found.append("a service did not return without a person")
+    elif record.repairs and person is Person.NOTHING:
+        found.append(f"the cluster needed a person: {', '.join(record.repairs)}")
+    return found
+
+
+def wrong_alerts(event: Event, record: Record) -> list[str]:
+    """The alerts and all-clears that are missing, and the false alarms."""
+    if record.alerts is None:
+        return []
+    found = [f"no alert was sent for: {name}" for name in alerts.missing(promise_of(event, record.before).alerts, record.alerts)]
+    if not record.problems:
+        found += [f"no all-clear was sent for {each.name}: {each.text}" for each in alerts.uncleared(record.alerts)]
+    is_planned = not event.day and TASKS[event.task].is_planned
+    return found + [f"{each.name} was a false alarm: {each.text}" for each in alerts.announced(record.alerts)
+                    if is_planned or each.name == drifts.ALERT]
 
 
 def findings(event: Event, seen: outcome.Observations, record: Record) -> list[str]:
@@ -96,9 +159,9 @@ def findings(event: Event, seen: outcome.Observations, record: Record) -> list[s
         f"{seen.lost_commits} completed writes or mails are lost": seen.lost_commits,
         "two nodes have written": outcome.two_writers(mirrors) or two_servers(record.sessions, seen.day[0]),
         "the cluster was healthy, and did not survive a failure as predicted": record.is_promised and not record.has_survived,
-        "a service did not return after the task": not event.day and not record.has_survived,
         f"the status was healthy for {hidden:.0f} s of an outage": hidden > outcome.MOST_FALSELY_HEALTHY_SECONDS,
         f"the named commands did not repair: {'; '.join(record.problems)}": record.problems,
         f"not every address has one holder: {record.after}": any(len(nodes) != 1 for nodes in record.after.values()),
     }
-    return [*seen.findings, *(text for text, has_failed in checks.items() if has_failed), *needless_harm(event, seen, record)]
+    return [*seen.findings, *(text for text, has_failed in checks.items() if has_failed), *needless_harm(event, seen, record),
+            *unavailability(event, seen, record), *wrong_alerts(event, record)]

@@ -25,10 +25,10 @@ REPAIR_SECONDS = 75
 SPLITS = (faults.split, faults.split_without_fencing, witness_faults.wipe_and_split)
 
 
-def becomes_true(condition: Callable[[], object], seconds: float) -> bool:
+def becomes_true(condition: Callable[[], object], seconds: float, interval: float = 2) -> bool:
     """Polls rarely, since a condition may start processes on the nodes."""
     with contextlib.suppress(labs.LabError):
-        return bool(labs.wait_until(condition, seconds, "", 2))
+        return bool(labs.wait_until(condition, seconds, "", interval))
     return False
 
 
