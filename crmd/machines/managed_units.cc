@@ -96,12 +96,15 @@ base::Result<void> disable_units(Machine& machine, const UnitNames& units, Runne
   for (const std::string& name : units) {
     const auto report = survey.report(name);
     if (!report) return report.error();
+    bool has_trigger = false;
     for (const Starter& starter : report->starters) {
       if (starter.kind != Starter::Kind::kDependent) names.push_back(starter.unit);
+      has_trigger = has_trigger || starter.kind == Starter::Kind::kTrigger;
     }
     const auto state = machine.check_agent({{"systemd", "", name}, name});
     if (!state) return state.error();
-    if (state->is_enabled || state->is_active) names.push_back(name);
+    // A trigger can start the unit at any time until it is stopped itself.
+    if (state->is_enabled || state->is_active || has_trigger) names.push_back(name);
   }
   if (names.empty()) return {};
   Steps steps;

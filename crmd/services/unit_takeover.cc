@@ -30,6 +30,11 @@ void verify_after(machines::Step& step, machines::Machine& node, machines::UnitN
   };
 }
 
+bool has_trigger(const machines::UnitReport& report) {
+  return std::ranges::count(report.starters, machines::Starter::Kind::kTrigger,
+                            &machines::Starter::kind) > 0;
+}
+
 }  // namespace
 
 void plan_disabling(const Takeover& takeover, machines::Machine& node, const UnitReports& units) {
@@ -56,6 +61,8 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
       add(starter.unit, may_stop(name) && std::ranges::all_of(starter.parts, may_stop));
     }
     if (stops || machines::is_enabled_unit_or_script(report.unit)) add(name, stops);
+    // A trigger can start the unit at any time until it is stopped itself.
+    if (!stops && !managed.contains(name) && has_trigger(report)) stopped.push_back(name);
     if (stops) work.stopped.push_back(base::cat(name, " on ", node.name()));
     interrupts = interrupts || stops;
   }

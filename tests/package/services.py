@@ -71,7 +71,7 @@ def triggers(site: rack.Rack) -> None:
     first, second = site.nodes
     app = "[Service]\nExecStart=/bin/sleep infinity\n"
     write_units(site, {"app.service": app, "app.socket": "[Socket]\nListenStream=7777\n[Install]\nWantedBy=sockets.target\n",
-                       "app.timer": "[Timer]\nOnActiveSec=1h\n[Install]\nWantedBy=timers.target\n",
+                       "app.timer": "[Timer]\nOnCalendar=minutely\n[Install]\nWantedBy=timers.target\n",
                        "front.service": f"[Unit]\nWants=app.service\n{app}[Install]\nWantedBy=multi-user.target\n"})
     second.run("systemctl enable --now app.socket app.timer && systemctl enable front")
     expect_exit(first, f"{ADD} app --unit app", 3, "front.service on node2 also starts app.service")

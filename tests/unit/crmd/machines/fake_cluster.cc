@@ -159,6 +159,9 @@ int act_as_agent(World& world, const model::GraphAction& action) {
   if (agent.type == "mirror" || agent.type == "drbd") act_as_mirror_agent(world, host, action);
   if (agent.standard != "systemd") return expected;
   const std::string unit = ocf::unit_name(std::string(agent.type));
+  if (action.operation == "monitor" && host.active.contains(unit) &&
+      !host.run_by_cluster.contains(unit))
+    host.found_by_probe.insert(unit);
   if (action.operation == "start") host.active.insert(unit);
   if (action.operation == "stop") host.active.erase(unit);
   host.run_by_cluster.erase(unit);

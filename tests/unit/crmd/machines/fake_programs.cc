@@ -53,6 +53,7 @@ JobResult show_unit(const Process& process, const std::string& unit) {
                      "\nUnitFileState=", host.enabled.contains(unit) ? "enabled" : "disabled",
                      "\nFragmentPath=/lib/systemd/system/", unit,
                      "\nDropInPaths=", host.recall("drop-ins " + unit),
+                     "\nTriggeredBy=", host.recall("timer of " + unit),
                      "\nTimeoutStartUSec=1min 30s\nTimeoutStopUSec=1min 30s\n"));
 }
 
@@ -66,6 +67,13 @@ void reload_units(Host& host) {
   }
 }
 
+/// A timer fires at the worst moment, just before it is stopped.
+void fire_timer(Host& host, const std::string& timer) {
+  const std::string service = std::filesystem::path(timer).replace_extension(".service").string();
+  if (host.active.contains(timer) && host.recall("timer of " + service) == timer)
+    start_unit(host, service);
+}
+
 JobResult fake_systemctl(const Process& process) {
   Host& host = process.host;
   const std::string& verb = process.argv.at(1);
@@ -77,6 +85,7 @@ JobResult fake_systemctl(const Process& process) {
     if (verb == "enable") host.enabled.insert(unit);
     if (verb == "disable") host.enabled.erase(unit);
     const bool now = process.has("--now");
+    if (verb == "stop") fire_timer(host, unit);
     if (verb == "stop" || verb == "restart" || (verb == "disable" && now)) stop_unit(host, unit);
     if (verb == "start" || verb == "restart" || (verb == "enable" && now)) start_unit(host, unit);
   }

@@ -24,10 +24,11 @@ struct File {
 struct Host {
   std::set<std::string> addresses{};
   std::map<std::string, File> files{};
-  /// These three have the full names of units.
+  /// These four have the full names of units.
   std::set<std::string> enabled{};
   std::set<std::string> active{};
   std::set<std::string> run_by_cluster{};
+  std::set<std::string> found_by_probe{};  ///< running, although the cluster had not started them
   /// What the running programs have loaded, and the state of the disks. A missing entry is empty.
   Facts memory{};
 

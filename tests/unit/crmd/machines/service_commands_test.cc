@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <algorithm>
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/change/temporary.h"
@@ -95,6 +96,27 @@ TEST_F(ServiceCommands, AddStartsTheServiceWhereItRan_AndLeavesNoConstraint) {
   given(cat(kAddWeb, kConsent));
   EXPECT_TRUE(host("node2").run_by_cluster.contains("nginx.service"));
   EXPECT_EQ(world().cib.find(change::kTemporaryPrefix), std::string::npos);
+}
+
+TEST_F(ServiceCommands, AddStopsAUnitThatItsTimerStartsMeanwhile) {
+  Host& standby = host("node2");
+  standby.active.erase("nginx.service");
+  standby.active.insert("nginx.timer");
+  standby.memory["timer of nginx.service"] = "nginx.timer";
+  const Outcome added = run(cat(kAddWeb, kConsent));
+  EXPECT_EQ(added.code, 0) << added.out << added.err;
+  EXPECT_TRUE(host("node1").run_by_cluster.contains("nginx.service"));
+  EXPECT_FALSE(host("node2").active.contains("nginx.timer"));
+  EXPECT_THAT(host("node2").found_by_probe, testing::IsEmpty());
+}
+
+TEST_F(ServiceCommands, ANewNodeStopsAUnitThatItsTimerStartsMeanwhile) {
+  given(cat(kAddWeb, kConsent));
+  host("node3").active.insert("nginx.timer");
+  host("node3").memory["timer of nginx.service"] = "nginx.timer";
+  given("cluster add node3=192.0.2.13 --yes");
+  EXPECT_FALSE(host("node3").active.contains("nginx.timer"));
+  EXPECT_THAT(host("node3").found_by_probe, testing::IsEmpty());
 }
 
 TEST_F(ServiceCommands, AddPromotesTheMirrorWhereTheServiceRan) {
