@@ -1,4 +1,4 @@
-"""Clusters of earlier releases are upgraded. LAB_RELEASE_1 to LAB_RELEASE_3 name their trees; `./dev upgrade` builds them."""
+"""Clusters of earlier releases are upgraded. LAB_RELEASE_1 to LAB_RELEASE_5 name their trees; `./dev upgrade` builds them."""
 
 import os
 import re
@@ -10,6 +10,8 @@ from tests.harness.operated import OperatedTest
 RELEASE_1 = os.environ.get("LAB_RELEASE_1")
 RELEASE_2 = os.environ.get("LAB_RELEASE_2")
 RELEASE_3 = os.environ.get("LAB_RELEASE_3")
+RELEASE_4 = os.environ.get("LAB_RELEASE_4")
+RELEASE_5 = os.environ.get("LAB_RELEASE_5")
 NOT_BUILT = "needs a build of that release: ./dev upgrade"
 LEVEL = 7  # the highest peer protocol level of this build
 
@@ -186,6 +188,34 @@ class TwoNodesOfRelease3(ThreeNodesOfRelease3):
     lab_options = TwoNodes.lab_options
 
 
+class ThreeNodesOfRelease4(ThreeNodes):
+    """The same from release 4."""
+
+    release = RELEASE_4
+    level = 6
+    version = "0.4.0"
+
+
+class TwoNodesOfRelease4(ThreeNodesOfRelease4):
+    """The same with Corosync's defaults for two nodes."""
+
+    lab_options = TwoNodes.lab_options
+
+
+class ThreeNodesOfRelease5(ThreeNodes):
+    """The same from release 5."""
+
+    release = RELEASE_5
+    level = 7
+    version = "0.5.0"
+
+
+class TwoNodesOfRelease5(ThreeNodesOfRelease5):
+    """The same with Corosync's defaults for two nodes."""
+
+    lab_options = TwoNodes.lab_options
+
+
 class RunningNode(OperatedTest):
     """The packages are installed on a running node, and its daemons die. Their successors read the files below /run."""
 
@@ -217,14 +247,23 @@ class RunningNode(OperatedTest):
         """The executor's journal opens."""
         self.replace_daemons(RELEASE_1)
 
-    @unittest.skipUnless(RELEASE_2, NOT_BUILT)
-    def test_release_2(self):
-        """The controller's checkpoint opens too."""
-        node = self.replace_daemons(RELEASE_2)
+    def assert_both_files_open(self, release: str) -> None:
+        """From release 2 on, the controller has a checkpoint too."""
+        node = self.replace_daemons(release)
         self.assertIn('value="kept"', node.run("attrd_updater", "--name", "note", "--query").stdout)
 
+    @unittest.skipUnless(RELEASE_2, NOT_BUILT)
+    def test_release_2(self) -> None:
+        self.assert_both_files_open(RELEASE_2)
+
     @unittest.skipUnless(RELEASE_3, NOT_BUILT)
-    def test_release_3(self):
-        """Both files open."""
-        node = self.replace_daemons(RELEASE_3)
-        self.assertIn('value="kept"', node.run("attrd_updater", "--name", "note", "--query").stdout)
+    def test_release_3(self) -> None:
+        self.assert_both_files_open(RELEASE_3)
+
+    @unittest.skipUnless(RELEASE_4, NOT_BUILT)
+    def test_release_4(self) -> None:
+        self.assert_both_files_open(RELEASE_4)
+
+    @unittest.skipUnless(RELEASE_5, NOT_BUILT)
+    def test_release_5(self) -> None:
+        self.assert_both_files_open(RELEASE_5)
