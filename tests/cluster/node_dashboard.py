@@ -17,13 +17,14 @@ SCRIPT = 'echo $$; LISTEN_PID=$$ LISTEN_FDS=1 exec systole dashboard "$@" 3<&0 <
 class NodeDashboard:
     """A dashboard on a free port of the host's loopback address. It runs until `stop`, or until its node is off."""
 
-    def __init__(self, node, *options):
+    def __init__(self, node, *options, variables=()):
+        """`variables` has NAME=VALUE for its environment."""
         self.node = node
         with (socket.create_server(("127.0.0.1", 0)) as listener,
               tempfile.NamedTemporaryFile(dir=node.directory, prefix="dashboard-", suffix=".log", delete=False) as log):
             self.log = pathlib.Path(log.name)
             self.process = subprocess.Popen(  # pylint: disable=consider-using-with
-                node.command("sh", "-c", SCRIPT, "sh", *options), stdin=listener, stdout=log, stderr=log,
+                node.command("env", *variables, "sh", "-c", SCRIPT, "sh", *options), stdin=listener, stdout=log, stderr=log,
                 start_new_session=True)
         node.lab.children.append(self.process)
         self.url = labs.wait_until(self.printed_url, 30, lambda: f"the dashboard prints its URL: {self.output()}")

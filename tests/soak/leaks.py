@@ -6,6 +6,7 @@ cleans it up, adds or removes another, changes an attribute with an alert, and r
 
 import argparse
 import collections
+import dataclasses
 import pathlib
 import signal
 import sys
@@ -16,12 +17,13 @@ from tests.cluster import switch_witness
 from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import cluster, machines, operated
 from tests.harness import lab as labs
-from tests.soak import observe
+from tests.soak import allocations, observe
 from tests.soak.cluster import BEFORE_MANAGER
 from tests.soak.steps import MANAGER_DAEMONS
 
 SERVICES = [f"service{number}" for number in range(20)]
 DAEMONS = (*MANAGER_DAEMONS, "systole-guard")
+PRELOAD = f"LD_PRELOAD=/srv/{allocations.LIBRARY}"
 MEMORY_LIMIT = 0.02
 WINDOW = 60  # samples; a recorder fills the cache of SQLite and frees it again every few seconds
 AGENT = """#!/bin/sh
@@ -41,24 +43,31 @@ class Lab(ScaleLab, operated.OperatedLab):
     """Its token comes to rest early, and its nodes start guards."""
 
 
+@dataclasses.dataclass(frozen=True)
+class Sample:
+    """What a daemon holds."""
+
+    allocated_bytes: int
+    memory_kib: int  # anonymous memory, including what the allocator keeps; it is only printed
+    descriptors: int
+
+
 def service(name):
     """XML of a primitive."""
     return cluster.dummy(name, "ocf:soak:Service", "3s")
 
 
-def level(samples):
+def level(samples: list[Sample]) -> Sample:
     """What a daemon holds between requests, at the end of these samples."""
-    last = samples[-WINDOW:]
-    return observe.Usage(min(each.memory_kib for each in last), min(each.descriptors for each in last))
+    return Sample(*map(min, zip(*map(dataclasses.astuple, samples[-WINDOW:]))))
 
 
-def compare(name, before, after):
-    """Prints the change of a daemon's level, and returns whether it is within the limits.
-
-    Only anonymous memory counts as growth, because the kernel drops and reloads the pages of files at any time."""
-    growth = after.memory_kib / before.memory_kib - 1
+def compare(name: str, before: Sample, after: Sample) -> bool:
+    """Prints the change of a daemon's level, and returns whether it is within the limits."""
+    growth = after.allocated_bytes / before.allocated_bytes - 1
     is_level = after.descriptors <= before.descriptors and growth <= MEMORY_LIMIT
-    print(f"{name:28} {before.memory_kib:6} to {after.memory_kib:6} KiB anonymous ({growth:+.1%}), "
+    print(f"{name:28} {before.allocated_bytes:8} to {after.allocated_bytes:8} bytes allocated ({growth:+.1%}), "
+          f"{before.memory_kib} to {after.memory_kib} KiB anonymous, "
           f"{before.descriptors} to {after.descriptors} descriptors{'' if is_level else '  FAILED'}")
     return is_level
 
@@ -70,9 +79,12 @@ class Workload:
         self.nodes = lab.nodes
         self.rounds = 0
         self.samples = collections.defaultdict(list)
+        library = allocations.build(lab.directory).read_bytes()
         for node in self.nodes:
             node.install("Service", AGENT)
-            node.install("before-manager", BEFORE_MANAGER + observe.read(node.directory / "srv/before-manager"))
+            node.install(allocations.LIBRARY, library)
+            node.install("before-manager",
+                         f"export {PRELOAD}\n{BEFORE_MANAGER}{observe.read(node.directory / 'srv/before-manager')}")
             node.boot()
             machines.prefer(node.init_pid)
         first = self.nodes[0]
@@ -80,7 +92,7 @@ class Workload:
         text = cluster.configuration("".join(map(service, SERVICES)), count=2).replace("<nodes>", ALERT + "<nodes>")
         first.run("cibadmin", "--replace", "--scope", "configuration", "--xml-text", text)
         switch_witness.enable(first)
-        self.dashboard = NodeDashboard(first, "--user", "hacluster")
+        self.dashboard = NodeDashboard(first, "--user", "hacluster", variables=[PRELOAD])
         self.pids = {f"{name} on {node.name}": observe.programs(node)[name] for node in self.nodes for name in DAEMONS}
         self.pids[f"systole-dashboard on {first.name}"] = observe.children(self.dashboard.process.pid)[0]
 
@@ -113,7 +125,7 @@ class Workload:
         for name, pid in self.pids.items():
             if not (usage := observe.usage(pid)):
                 raise labs.LabError(f"{name} has ended")
-            self.samples[name].append(usage)
+            self.samples[name].append(Sample(allocations.allocated_bytes(pid), usage.memory_kib, usage.descriptors))
 
     def run(self, seconds, operations):
         """Spreads the operations over the time, or over more if the machine is slow. Returns the daemons' levels."""
@@ -145,8 +157,8 @@ def main():
         workload, began, tenths = Workload(lab), time.monotonic(), []
         for _ in range(10):
             tenths.append(workload.run(6 * args.minutes, args.operations / 10))
-            print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.operations().total():7} operations, KiB:",
-                  *(usage.memory_kib for usage in tenths[-1].values()), flush=True)
+            print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.operations().total():7} operations, KiB allocated:",
+                  *(sample.allocated_bytes // 1024 for sample in tenths[-1].values()), flush=True)
         print(f"{workload.rounds} rounds:", ", ".join(f"{count} {name}" for name, count in workload.operations().most_common()))
         verdicts = [compare(name, tenths[4][name], tenths[9][name]) for name in workload.pids]
     return 0 if all(verdicts) else 1
