@@ -58,6 +58,9 @@ def switch_and_fail_over(lab: scenarios.Lab) -> None:
         query(site, "CREATE TABLE numbers AS SELECT 1")
         wait_for_standby(site, "node2")
         reader.await_example(first, "recipes/postgresql-paf.md#status")
+        # The example cannot show both instances, because the order of their lines varies.
+        status = expect_exit(first, "systole status", 0)
+        assert re.search(r"^ +postgresql:\d +ocf:heartbeat:pgsqlms +unpromoted +node2\b", status, re.M), status
         assert "error" not in expect_exit(first, "systole check --ignore single-link", 1).replace("0 errors", "")
         first.run("systole config show >/root/cluster.xml")
         query(site, "INSERT INTO numbers VALUES (2)")
