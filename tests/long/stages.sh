@@ -92,11 +92,12 @@ long_simulation() { # 7,300 known and 1,460 new simulated clusters, with every q
     simulate 1000 --remotes 2
 }
 
-long_scheduler() { # the properties of 100,000 known and 1,000 new clusters, and all takeovers
+long_scheduler() { # the properties of 100,000 known and 100,000 new clusters, and all takeovers
     install_packages "${build_packages[@]}"
     build release policy_properties policy_takeovers
     go_on build/release/bin/policy_properties --clusters 100000
-    go_on build/release/bin/policy_properties --first "$(first_seed)" --clusters 1000
+    # doc/internals/simulation.md derives the ceiling.
+    go_on build/release/bin/policy_properties --first "$(first_seed)" --clusters 100000 --ceiling 25
     build/release/bin/policy_takeovers
 }
 

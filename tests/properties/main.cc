@@ -1,8 +1,10 @@
+#include <algorithm>
 #include <cstdio>
 #include <fstream>
 #include <iterator>
 #include <map>
 #include <string_view>
+#include <utility>
 
 #include "lib/base/strings.h"
 #include "tests/properties/cluster_generator.h"
@@ -16,6 +18,7 @@ namespace {
 struct Arguments {
   std::uint64_t clusters = 1000;
   std::uint64_t seed = 1;
+  std::uint64_t ceiling = 0;  ///< so many clusters may break properties other than those of safety
   bool verbose = false;
   std::string save;  ///< folder for the CIBs whose plans break a property
   std::string file;  ///< a CIB to check instead of random ones
@@ -138,6 +141,8 @@ bool parse(int argc, char** argv, Arguments& out) {
       out.clusters = *number;
     } else if (word == "--first" || word == "--seed") {
       out.seed = *number;
+    } else if (word == "--ceiling") {
+      out.ceiling = *number;
     } else {
       return false;
     }
@@ -145,14 +150,23 @@ bool parse(int argc, char** argv, Arguments& out) {
   return true;
 }
 
+/// A plan that breaks only the others is stuck, restless or arbitrary, but endangers no data.
+/// A property that is not named here is one of safety.
+bool is_of_safety(const Violation& violation) {
+  return violation.property != "acyclic" && violation.property != "settled" &&
+         violation.property != "repeatable" && violation.property != "unrelated";
+}
+
 /// What came of many lives.
 struct Tally {
   std::map<std::string, int> broken;  ///< by property
   int clusters = 0;                   ///< that break some
+  int unsafe = 0;                     ///< clusters that break a safety property
   std::uint64_t later = 0;
 
   void add(std::uint64_t seed, const Violations& violations) {
     if (!violations.empty()) ++clusters;
+    if (std::ranges::any_of(violations, is_of_safety)) ++unsafe;
     for (const Violation& violation : violations) {
       ++broken[violation.property];
       std::printf("seed %llu: %s: %s\n", static_cast<unsigned long long>(seed),
@@ -199,7 +213,11 @@ int run(const Arguments& arguments) {
   std::printf("%llu clusters: %d broken; %llu plans had to be followed by another\n",
               static_cast<unsigned long long>(arguments.clusters), tally.clusters,
               static_cast<unsigned long long>(tally.later));
-  return tally.clusters == 0 ? 0 : 1;
+  std::puts(base::cat(tally.unsafe, " break a safety property, which none may; ",
+                      tally.clusters - tally.unsafe, " break only others, which ",
+                      arguments.ceiling, " may")
+                .c_str());
+  return tally.unsafe == 0 && std::cmp_less_equal(tally.clusters, arguments.ceiling) ? 0 : 1;
 }
 
 }  // namespace
@@ -211,7 +229,8 @@ int main(int argc, char** argv) {
   systole::properties::Arguments arguments;
   if (!systole::properties::parse(argc, argv, arguments)) {
     std::fputs(
-        "usage: policy_properties [--clusters N] [--first SEED] [--verbose] [--save FOLDER]\n"
+        "usage: policy_properties [--clusters N] [--first SEED] [--ceiling N] [--verbose]\n"
+        "                         [--save FOLDER]\n"
         "       policy_properties --file CIB [--verbose]\n",
         stderr);
     return 2;
