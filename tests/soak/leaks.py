@@ -48,7 +48,7 @@ class Sample:
     """What a daemon holds."""
 
     allocated_bytes: int
-    memory_kib: int  # anonymous memory, including what the allocator keeps; it is only printed
+    memory_kib: int  # anonymous memory, including what the allocator keeps
     descriptors: int
 
 
@@ -64,7 +64,8 @@ def level(samples: list[Sample]) -> Sample:
 
 def compare(name: str, before: Sample, after: Sample) -> bool:
     """Prints the change of a daemon's level, and returns whether it is within the limits."""
-    growth = after.allocated_bytes / before.allocated_bytes - 1
+    # The daemons allocate megabytes of buffers that they hardly touch. Those must not raise the limit.
+    growth = (after.allocated_bytes - before.allocated_bytes) / min(before.allocated_bytes, before.memory_kib * 1024)
     is_level = after.descriptors <= before.descriptors and growth <= MEMORY_LIMIT
     print(f"{name:28} {before.allocated_bytes:8} to {after.allocated_bytes:8} bytes allocated ({growth:+.1%}), "
           f"{before.memory_kib} to {after.memory_kib} KiB anonymous, "

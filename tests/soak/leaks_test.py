@@ -74,6 +74,10 @@ class Judge(unittest.TestCase):
             with self.subTest(after), contextlib.redirect_stdout(io.StringIO()):
                 self.assertEqual(leaks.compare("daemon", before, after), is_level)
 
+    def test_untouched_buffers_do_not_raise_the_limit(self) -> None:
+        with contextlib.redirect_stdout(io.StringIO()):
+            self.assertFalse(leaks.compare("daemon", leaks.Sample(4_000_000, 1000, 10), leaks.Sample(4_030_000, 1000, 10)))
+
 
 if __name__ == "__main__":
     unittest.main()
