@@ -161,6 +161,8 @@ void TestCluster::fence(const policy::Status& status, const model::GraphAction& 
       node != status.node_by_name.end() && status.node(node->second).is_remote_kind();
   for (const policy::Resource& resource : status.resources) {
     stopped_.emplace(resource.id, action.node);
+    // An action names the instance of an anonymous clone without its number.
+    stopped_.emplace(resource.base_id, action.node);
   }
   if (!remote && !state_of(action.node_uuid)) {
     xml::Element state = root().first_child("status").append("node_state");
