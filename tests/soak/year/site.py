@@ -70,7 +70,7 @@ class Site(mirror_site.Site):
         first.run(f"systole service add {FRONT.name} --stateless --address {FRONT.address} {YES}", timeout=SECONDS)
         # With a witness, --yes does not confirm an unknown agent.
         first.run(f"systole service add {BROKEN} --agent ocf:soak:Broken --force {YES} &&"
-                  f" systole set {BROKEN}-broken writes-only-to-mirror=true {YES} && systole stop {BROKEN} {YES}",
+                  f" systole set {BROKEN}-Broken writes-only-to-mirror=true {YES} && systole stop {BROKEN} {YES}",
                   timeout=SECONDS)
         for node in self.nodes:
             node.run("touch /etc/broken && sync")
