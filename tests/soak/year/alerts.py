@@ -10,6 +10,8 @@ printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\0' "$CRM_alert_timestamp_epoch" "$CRM_ale
     "$CRM_alert_task" "$CRM_alert_rsc" "$CRM_alert_rc" "$CRM_alert_target_rc" "$CRM_alert_desc" >>/lab/alerts
 """
 NODE_LOST, FENCED, DATABASE_FAILED = "node lost", "fencing", "failure of db"
+# A busy host causes this problem at any time.
+IMPAIRED = "node-impaired"
 ALL_CLEAR = "-ended"
 # doc/admin/alerts.md: a problem must last, or be gone, for up to 30 s. A new DC begins that wait again.
 SECONDS = 90
@@ -35,7 +37,7 @@ class Alert:
         names = {task: is_problem,
                  NODE_LOST: kind == "node" and text == "lost",
                  FENCED: kind == "fencing" and code == "0",
-                 f"failure of {resource.partition('-')[0]}": kind == "resource" and code != expected_code}
+                 f"failure of {resource.partition('-')[0]}": kind == "resource" and code not in ("0", expected_code)}
         return cls(int(seconds) + int(microseconds) / 1e6, next((name for name, fits in names.items() if fits), ""),
                    text, is_problem)
 

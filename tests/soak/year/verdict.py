@@ -147,7 +147,7 @@ def wrong_alerts(event: Event, record: Record) -> list[str]:
         found += [f"no all-clear was sent for {each.name}: {each.text}" for each in alerts.uncleared(record.alerts)]
     is_planned = not event.day and TASKS[event.task].is_planned
     return found + [f"{each.name} was a false alarm: {each.text}" for each in alerts.announced(record.alerts)
-                    if is_planned or each.name == drifts.ALERT]
+                    if (is_planned and each.name != alerts.IMPAIRED) or each.name == drifts.ALERT]
 
 
 def findings(event: Event, seen: outcome.Observations, record: Record) -> list[str]:

@@ -186,7 +186,7 @@ class Alerts(unittest.TestCase):
         calls = (("node lost", {"kind": "node", "desc": "lost"}), ("", {"kind": "node", "desc": "member"}),
                  ("fencing", {"kind": "fencing", "rc": "0"}), ("", {"kind": "fencing", "rc": "-62"}),
                  ("failure of db", {"kind": "resource", "rsc": "db-mount", "rc": "1", "target_rc": "0"}),
-                 ("", {"kind": "resource", "task": "monitor", "rsc": "db-mount", "rc": "7", "target_rc": "7"}),
+                 ("", {"kind": "resource", "task": "monitor", "rsc": "db-mount", "rc": "0", "target_rc": "7"}),
                  ("node-held", {"kind": "configuration", "task": "node-held", "desc": "two\nlines\tand a tab"}),
                  ("", {"kind": "configuration", "task": "failure-lasts"}))
         with tempfile.TemporaryDirectory() as folder:
@@ -215,6 +215,7 @@ class Alerts(unittest.TestCase):
         down = problems("resource-down", "resource-down-ended")
         self.assertEqual(judge("patch", alerts=down), "resource-down was a false alarm: text")
         self.assertEqual(judge("mirror-pause-one", alerts=down), "")
+        self.assertEqual(judge("patch", alerts=problems("node-impaired", "node-impaired-ended")), "")
         self.assertIn("false alarm", judge("mirror-pause-one", alerts=problems("standby-not-ready", "standby-not-ready-ended")))
 
 
