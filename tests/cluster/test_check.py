@@ -59,6 +59,8 @@ SLOW_START = ('<node_state id="1" uname="node1"><lrm id="1"><lrm_resources><lrm_
               'exec-time="18500"/></lrm_resource></lrm_resources></lrm></node_state>')
 DRBD = promotable(primitive("r0", "ocf:linbit:drbd", drbd_resource="r0")) + primitive(
     "data", "ocf:heartbeat:Filesystem", device="/dev/drbd0", directory="/data", fstype="ext4")
+CYRUS = ('<group id="mail">' + primitive("spool", "ocf:heartbeat:Filesystem", device="/dev/sdb", directory="/mail", fstype="ext4")
+         + primitive("imap", "systemd:cyrus-imapd") + "</group>")
 SAME_INTERVAL = '<op id="%-m" name="monitor" interval="10s"/><op id="%-p" name="monitor" interval="10s" role="Promoted"/>'
 LEVEL = '<fencing-topology><fencing-level id="l" index="1" target="node2" devices="power"/></fencing-topology>'
 STICKY = f'<rsc_defaults>{pairs("meta_attributes", "defaults", resource__stickiness="1")}</rsc_defaults>'
@@ -95,6 +97,7 @@ BROKEN = (
                                 constraints='<rsc_location id="cli-prefer-a" rsc="a" node="node1" score="INFINITY"/>')),
     ("no-stickiness", cib(dummy("a") + dummy("b"))),
     ("drbd-constraints", cib(DRBD)),
+    ("cyrus-without-journal", cib(CYRUS)),
     ("maintenance", cib(dummy("a", meta=[("is-managed", "false")]),
                         maintenance__mode="true").replace('uname="node1"/>', IN_MAINTENANCE)),
 )

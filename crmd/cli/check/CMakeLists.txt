@@ -12,6 +12,7 @@ systole_library(crmd_cli_check_rules
     fence_paths.cc
     fencing_rules.cc
     fixes.cc
+    mount_rules.cc
     operation_rules.cc
     rules.cc
     switch_rules.cc

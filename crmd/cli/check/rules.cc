@@ -61,6 +61,7 @@ constexpr Rule kRules[] = {
     {"fence-shares-power", Severity::kWarning, find_fencing_that_shares_power, true},
     {"kdump-misplaced", Severity::kWarning, find_misplaced_kdump, true},
     {"untested-drbd-driver", Severity::kWarning, find_untested_drivers, false},
+    {"cyrus-without-journal", Severity::kWarning, find_cyrus_without_journal, true},
     {"single-link", Severity::kWarning, find_single_link, false},
     {"consensus-short", Severity::kWarning, find_short_consensus, false},
     {"qdevice-odd-nodes", Severity::kWarning, find_qdevice_with_odd_nodes, false},

@@ -118,4 +118,7 @@ Findings find_unconstrained_drbd_mounts(const Facts& facts);
 Findings find_unconverted_mirrors(const Facts& facts);
 Findings find_untested_drivers(const Facts& facts);
 
+// mount_rules.cc
+Findings find_cyrus_without_journal(const Facts& facts);
+
 }  // namespace systole::crmd::check_command

@@ -335,6 +335,39 @@ TEST_F(Rules, UntestedDriver) {
   EXPECT_EQ(with("1 peer=b untested-driver=9.3.1"), "untested-drbd-driver:a");
 }
 
+class CyrusRule : public Rules {
+ protected:
+  /// The findings for a group of one mount and one unit.
+  std::string with(std::string_view mount, std::string_view unit = "systemd:cyrus-imapd") {
+    resources = cat("<group id='mail'>", primitive("fs", "ocf:systole:filesystem", mount),
+                    primitive("imap", unit), "</group>");
+    return found();
+  }
+  std::vector<std::string> commands() const {
+    return with_facts(
+        [](const Facts& facts) { return find_cyrus_without_journal(facts).at(0).commands; });
+  }
+};
+
+TEST_F(CyrusRule, Triggers_AndTheFixKeepsOtherOptions) {
+  EXPECT_EQ(with("fstype=ext4"), "cyrus-without-journal:fs");
+  EXPECT_THAT(commands(), testing::ElementsAre(set_parameter("fs", "options", "data=journal")));
+  EXPECT_EQ(with("fstype=ext4 options=data=ordered,noatime", "systemd:cyrus-imapd.service"),
+            "cyrus-without-journal:fs");
+  EXPECT_THAT(commands(),
+              testing::ElementsAre(set_parameter("fs", "options", "noatime,data=journal")));
+  EXPECT_EQ(with("fstype=xfs"), "cyrus-without-journal:fs");
+  EXPECT_THAT(commands(), testing::IsEmpty());
+}
+
+TEST_F(CyrusRule, IsSilent_WithTheOptionOrForOtherMounts) {
+  EXPECT_EQ(with("fstype=ext4 options=noatime,data=journal"), "");
+  EXPECT_EQ(with("fstype=none options=bind"), "");
+  EXPECT_EQ(with("fstype=ext4", "systemd:dovecot"), "");
+  resources += primitive("elsewhere", "systemd:cyrus-imapd");
+  EXPECT_EQ(found(), "");
+}
+
 TEST_F(Rules, EnabledAtBoot) {
   resources = primitive("web", "systemd:nginx");
   EXPECT_EQ(found(), "");
