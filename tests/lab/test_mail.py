@@ -1,4 +1,4 @@
-"""The three commands of the README and doc/admin/recipes/mail.md, with a witness as the only fencing."""
+"""doc/admin/recipes/mail.md on the cluster of the README, with a witness as the only fencing."""
 
 import re
 
@@ -53,16 +53,16 @@ class Mail(service_machines.ServiceTest):
         self.assertGreaterEqual(counts[-1] - counts[0], 3, "the log has the writes of several mails")
 
     def test_a_pulled_plug_loses_no_mail(self):
-        """The recipe's `service add` is the README's, so its repetition changes nothing."""
+        """The set-up resets no node, and each possible power cut leaves a readable mailbox."""
         boots = self.boot_ids()
         self.lab.follow("mail.md", slice(2))
-        self.show("README.md#mirrored-service", self.lab.nodes[0])
+        self.show("README.md#cluster", self.lab.nodes[0])
+        self.lab.follow("mail.md", slice(2, None))
         self.wait_healthy()
         self.assertEqual(self.boot_ids(), boots, "the set-up has reset no node")
         # The new copies are equal, so either may be promoted.
         first, second = nodes = self.roles(ADDRESS)
-        self.show("README.md#result", first, 10, nodes)
-        self.lab.follow("mail.md", slice(2, None))
+        self.show("recipes/mail.md#healthy", first, 10, nodes)
         self.exits(0, "systole check --ignore single-link", "0 errors, 0 warnings")
         self.check_power_cuts(second)
         client = MailClient(self.lab, ADDRESS, 0.5)

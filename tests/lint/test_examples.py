@@ -45,6 +45,10 @@ class Examples(unittest.TestCase):
     def test_the_manual_has_examples_that_tests_compare(self) -> None:
         self.assertEqual(problems(examples.ROOT), [])
 
+    def test_the_readme_and_the_tutorial_have_the_same_three_commands(self) -> None:
+        tutorial = [examples.commands(f"first-cluster.md#{name}")[0] for name in ("create", "witness", "service")]
+        self.assertEqual(examples.commands("README.md#cluster") + examples.commands("README.md#service"), tutorial)
+
     def test_each_violation_is_found(self) -> None:
         files = {"doc/README.md": "| Start | [A](admin/a.md), [B](admin/b.md) |\n| Reference | [C](admin/c.md) |\n",
                  "doc/admin/a.md": "```console good\n$ ls\nfile\n```\n```console bad\n$ ls\n...\n```\n",

@@ -1,4 +1,4 @@
-"""Follows doc/admin/first-cluster.md word for word on a terminal, with IPMI devices. Then it splits that cluster many times."""
+"""Follows doc/admin/ipmi-cluster.md word for word on a terminal, with IPMI devices. Then it splits that cluster many times."""
 
 import random
 import re
@@ -9,7 +9,7 @@ from tests.harness import systemd_machine as machines
 from tests.package import cluster_commands, founding, ipmi, rack, scenarios
 from tests.package.reader import await_example, type_example
 
-PAGE = labs.SOURCE / "doc/admin/first-cluster.md"
+PAGE = labs.SOURCE / "doc/admin/ipmi-cluster.md"
 PARTITIONS = 20
 
 
@@ -81,16 +81,16 @@ def follow_page(lab: scenarios.Lab, with_splits: bool = True) -> None:
         ipmi.start_devices(site)
         first = site.nodes[0]
         began = time.monotonic()
-        for example in ("first-cluster.md#create", "first-cluster.md#fence", "first-cluster.md#service"):
+        for example in ("ipmi-cluster.md#create", "ipmi-cluster.md#fence", "ipmi-cluster.md#service"):
             type_example(first, example)
         print(f"The three commands took {time.monotonic() - began:.1f} s.", flush=True)
-        await_example(first, "first-cluster.md#status")
-        type_example(first, "first-cluster.md#move")
-        type_example(first, "first-cluster.md#check", status=1)
+        await_example(first, "ipmi-cluster.md#status")
+        type_example(first, "ipmi-cluster.md#move")
+        type_example(first, "ipmi-cluster.md#check", status=1)
         scenarios.expect(cluster_commands.findings(site.nodes[1]), {"single-link:", "fence-shares-power:"},
                          "the findings in the new cluster")
         cut_power(site)
-        await_example(first, "first-cluster.md#history")
+        await_example(first, "ipmi-cluster.md#history")
         if with_splits:
             split_repeatedly(site)
 

@@ -1,4 +1,4 @@
-"""The cluster of the README: two nodes with a mirrored mail server, and a witness."""
+"""The two nodes and the witness of the README, with the mirrored mail server of the recipe."""
 
 import concurrent.futures
 import contextlib
@@ -21,7 +21,7 @@ from tests.stock.image import Image
 MAIL_DISK = Disk("mail", "scsi", 1, serial="mail")
 # The lab's addresses, and those in the manual.
 NAMES = {**recipe.NODE_ADDRESSES, "10.99.0.30": "192.0.2.30", recipe.ADDRESS: "192.0.2.100"}
-THREE_COMMANDS = "README.md#mirrored-service"
+NEW_CLUSTER = "README.md#cluster"
 # The manual's advice for virtual machines.
 TOLERANCE = "--tolerate 10s"
 
@@ -101,11 +101,10 @@ class Cluster(labs.Lab):
         on_both, on_first, add_service = (script for _, script in recipe.blocks("mail.md"))
         on_each(self.nodes, lambda node: node.run("bash", "-ec", PRELUDE + on_both))
         first.run("bash", "-ec", on_first)
-        create, *others = examples.commands(THREE_COMMANDS, NAMES)
-        examples.compare(THREE_COMMANDS, *(sudo(first, command) for command in (f"{create} {TOLERANCE}", *others)), names=NAMES)
+        create, *others = examples.commands(NEW_CLUSTER, NAMES)
+        examples.compare(NEW_CLUSTER, *(sudo(first, command) for command in (f"{create} {TOLERANCE}", *others)), names=NAMES)
         for command in add_service.splitlines()[1:]:
-            if command not in others:
-                sudo(first, command)
+            sudo(first, command)
         on_each(self.guests, lambda guest: guest.run("sync"))
         self.wait_until_ready()
 

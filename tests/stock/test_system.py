@@ -8,11 +8,11 @@ from tests.stock.cluster import NAMES, sudo
 
 
 class System(StockTest):
-    """The set-up has already compared the output of the three commands with the README."""
+    """The set-up has already compared the output of the first two commands with the README."""
 
     def test_the_readme_gives_a_healthy_cluster_under_apparmor(self):
         names = NAMES | {"cluster-node1": "cluster-node1", self.primary.name: "node1", self.standby.name: "node2"}
-        examples.follow("README.md#result", self.primary.ask, names=names, seconds=60)
+        examples.follow("recipes/mail.md#healthy", self.primary.ask, names=names, seconds=60)
         # The guests have one network, and a busy host can delay them.
         self.assertIn("0 errors, 0 warnings", sudo(self.primary, "systole check --ignore single-link --ignore near-miss"))
         for guest in self.cluster.guests:
