@@ -48,7 +48,7 @@ class Alone(MirrorTest):
             self.boot_alone(node)
             output = self.systole(node, UNBLOCK, text)
             if node is self.primary:
-                self.compare("mirror.md#unblock", output)
+                self.compare("outage.md#unblock-mirror", output)
             self.clients.wait_for_commits()
             node.peer.start()
             self.assert_whole()

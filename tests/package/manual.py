@@ -232,7 +232,7 @@ def lose_witness(site: sites.Site) -> None:
     for server in (site.witness, site.servers[1]):
         server.power_off()
     await_example(first, "witness.md#held")
-    type_example(first, "witness.md#unblock")
+    type_example(first, "outage.md#unblock-witness")
     machines.wait_until(lambda: first_year.page(site) == "node1", 120, "node1 serves")
     for server in (site.witness, site.servers[1]):
         boot(server)
@@ -246,7 +246,7 @@ def boot_alone(site: sites.Site) -> None:
     wait_for(first.machine, "status", "node2  offline")
     first.power_off()
     boot(second)
-    await_example(second.machine, "status.md#alone")
+    await_example(second.machine, "outage.md#barred")
     boot(first)
     restore_health(first.machine)
 
