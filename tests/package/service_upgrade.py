@@ -61,7 +61,7 @@ def upgrade_services(lab: scenarios.Lab) -> None:
         scenarios.expect([engines.processes(first, program) for program in PROGRAMS], before, "the processes after the upgrade")
         expect_exit(first, f"systole restart app {FORCED}", 0)
         scenarios.expect(containers.stored(first, "db", "/rows/log"), "old", "the file in the volume")
-        expect_exit(first, f"systole move wiki node2 {FORCED}", 0)
+        expect_exit(first, f"systole service change wiki --prefer node2 {FORCED}", 0)
         engines.expect_on(site, guests.qemu("wiki"), 2)
 
 
