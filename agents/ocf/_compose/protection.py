@@ -35,7 +35,7 @@ def open_entrance(store: Path) -> None:
 
 
 def is_on_native_disk(store: Path) -> bool:
-    """Whether ocf:systole:filesystem has mounted the store's disk. Unlike other agents, it removes all bind mounts at its stop."""
+    """Whether ocf:systole:filesystem has mounted the store's disk. Unlike other agents, its stop removes all bind mounts."""
     number = store.stat().st_dev
     for record in RUN_FILE.parent.glob("systole-filesystem-*"):
         with contextlib.suppress(OSError):
