@@ -194,6 +194,7 @@ Programs all_programs() {
     return printed(process.host.memory.contains("one processor") ? "1" : "2");
   };
   all["stat"] = [](const Process&) { return printed("@2"); };
+  all["realpath"] = [](const Process& process) { return printed(process.argv.back() + "\n"); };
   for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
                            "dpkg-query", "date"}) {
     all[name] = [](const Process&) { return printed(); };
