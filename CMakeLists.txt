@@ -4,7 +4,7 @@ project(systole VERSION 0.5.0 LANGUAGES C CXX)
 option(SYSTOLE_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer in everything built" OFF)
 option(SYSTOLE_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(SYSTOLE_PROGRAMS "" CACHE STRING "A regular expression for the programs to install; empty for all")
-set(SYSTOLE_COMMANDS "" CACHE STRING "The same for the folders of crmd/cli whose commands the program systole gets")
+set(SYSTOLE_COMMANDS "" CACHE STRING "The same for the folders of crmd/admin/cli whose commands the program systole gets")
 
 include(cmake/install_paths.cmake)
 include(cmake/systole.cmake)

@@ -60,8 +60,8 @@ endif()
 if(TARGET test_headers AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYPE MATCHES "^(Debug|Demo)$" AND NOT SYSTOLE_FUZZ)
   systole_precompile(controller_headers ${standard} crmd/core/membership/membership_state.h crmd/core/replication/change.h
                      crmd/core/replication/node_state.h crmd/core/wire/codec_fields.h crmd/core/wire/step.h lib/base/strings.h)
-  systole_precompile(client_headers ${standard} crmd/change/editing.h crmd/change/outcome.h crmd/change/preview.h
-                     crmd/facts/source.h crmd/machines/conf_rollout.h crmd/machines/connector.h crmd/prediction/prediction.h
+  systole_precompile(client_headers ${standard} crmd/admin/change/editing.h crmd/admin/change/outcome.h crmd/admin/change/preview.h
+                     crmd/facts/source.h crmd/admin/machines/conf_rollout.h crmd/admin/machines/connector.h crmd/prediction/prediction.h
                      lib/base/strings.h lib/cli/command.h lib/ocf/agent.h lib/ocf/metadata.h lib/process/file.h nlohmann/json.hpp)
   systole_precompile(fencing_headers ${standard} fencing/core/watchdog.h lib/base/strings.h lib/xml/document.h)
   systole_precompile(history_headers ${standard} lib/base/strings.h lib/history/incidents.h lib/history/source.h
@@ -82,7 +82,7 @@ function(systole_find_area_headers name folder result)
   elseif(folder MATCHES "^(crmd/(core|shell)|tests/simulation)(/|$)" AND NOT name MATCHES "_(interlock|history)$")
     # The interlock must not see these headers, and the history has an Event of its own.
     set(${result} controller_headers PARENT_SCOPE)
-  elseif(folder MATCHES "^crmd/(${SYSTOLE_COMMAND_FOLDERS}|dashboard|facts|prediction)(/|$)")
+  elseif(folder MATCHES "^crmd/(admin|dashboard|facts|prediction)(/|$)")
     set(${result} client_headers PARENT_SCOPE)
   elseif(folder MATCHES "^fencing/(core|shell)(/|$)")
     set(${result} fencing_headers PARENT_SCOPE)

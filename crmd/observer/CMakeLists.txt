@@ -38,7 +38,7 @@ systole_library(crmd_observer
     node/standby_side.cc
     node/survey.cc
     observer.cc
-  DEPS crmd_observer_request crmd_machines_unit fencing_configuration lib_client lib_cluster lib_mounts lib_remote
+  DEPS crmd_observer_request crmd_admin_machines_unit fencing_configuration lib_client lib_cluster lib_mounts lib_remote
 )
 set_target_properties(crmd_observer_core crmd_observer PROPERTIES UNITY_BUILD_BATCH_SIZE 9)
 

@@ -50,7 +50,7 @@ systole_fuzzer(executor_record_fuzz SOURCES executor_record_fuzz.cc DEPS agents_
 systole_fuzzer(witness_fuzz SOURCES witness_fuzz.cc DEPS fencing_witness)
 systole_fuzzer(mirror_fuzz SOURCES mirror_fuzz.cc DEPS agents_native_mirror_control)
 systole_fuzzer(fence_faults_fuzz SOURCES fence_faults_fuzz.cc DEPS fencing_core)
-systole_fuzzer(services_file_fuzz SOURCES services_file_fuzz.cc DEPS crmd_services)
+systole_fuzzer(services_file_fuzz SOURCES services_file_fuzz.cc DEPS crmd_admin_services)
 # A plan takes longer than a parser's answer: fewer runs.
 systole_fuzzer(cib_plan_fuzz SEEDED RUNS 1500
   SOURCES cib_plan_fuzz.cc cib_mutator.cc

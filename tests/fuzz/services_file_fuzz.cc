@@ -1,5 +1,5 @@
 // The reader of the services' YAML file.
-#include "crmd/services/file/services_file.h"
+#include "crmd/admin/services/file/services_file.h"
 
 #include "tests/fuzz/fuzz_target.h"
 

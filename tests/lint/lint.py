@@ -18,7 +18,7 @@ CORE_PARTS = [f"crmd/core/{part}" for part in
               ("wire", "interlock", "replication", "membership", "attributes", "operations", "transition")]
 
 # What the commands share, lowest first.
-COMMAND_PARTS = ["crmd/change", "crmd/machines", "crmd/mirrors", "crmd/fences", "crmd/services", "crmd/backups"]
+COMMAND_PARTS = ["crmd/admin/change", "crmd/admin/machines", "crmd/admin/mirrors", "crmd/admin/fences", "crmd/admin/services", "crmd/admin/backups"]
 BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native",
                   "crmd/observer/core", "crmd/observer/request.h"]
 
@@ -63,10 +63,10 @@ LAYERS = {
     "crmd/prediction/what_if": ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core"],
     **{part: BELOW_COMMANDS + COMMAND_PARTS[:place] for place, part in enumerate(COMMAND_PARTS)},
     # The row of each command's folder. No command may use another, or the dashboard.
-    "crmd/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "agents/tester"],
+    "crmd/admin/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "agents/tester"],
     "crmd/recorder": ["lib", "policy"],
     "crmd/observer/core": ["lib/base", "lib/model"],
-    "crmd/observer": ["lib", "crmd/machines/unit.h", "fencing/shell/standing.h"],
+    "crmd/observer": ["lib", "crmd/admin/machines/unit.h", "fencing/shell/standing.h"],
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction"],
     "agents/command": ["lib", "agents/native/common"],
     "agents/guard": ["lib", "agents/native", "fencing/witness"],
@@ -158,7 +158,7 @@ def check_includes(path, text, found):
         target = match.group(1)
         if "/" not in target:
             found(number, f'"{target}": include by the path from the root')
-        elif layer == "crmd/cli" and within(target, layer) and target.split("/")[2] != path.split("/")[2]:
+        elif layer == "crmd/admin/cli" and within(target, layer) and target.split("/")[3] != path.split("/")[3]:
             found(number, f"a command may not use {target}: move what they share to one of {', '.join(COMMAND_PARTS)}")
         elif not within(target, layer) and not any(within(target, allowed) for allowed in LAYERS[layer]):
             allowed = ", ".join(LAYERS[layer]) or "nothing else"
@@ -204,7 +204,7 @@ def check_no_main(path, text, found):
         return
     for number, line in enumerate(text.splitlines(), 1):
         if re.search(r"(?<![.>:\w])main\s*\(|\b\w+_MAIN\s*\(", strip_comments(line)):
-            found(number, "policy/ holds libraries only: move the program to crmd/cli, crmd/tools or tests/bench")
+            found(number, "policy/ holds libraries only: move the program to crmd/admin/cli, crmd/tools or tests/bench")
 
 
 def check_file(path, problems):

@@ -276,19 +276,19 @@ class StructureRules(unittest.TestCase):
         self.assertEqual(downward, [])
 
     def test_dashboard_and_commands_may_not_use_each_other(self):
-        self.assertTrue(self.messages(lint.check_includes, "crmd/cli/dashboard/a.cc", '#include "crmd/dashboard/b.h"'))
-        self.assertTrue(self.messages(lint.check_includes, "crmd/dashboard/a.cc", '#include "crmd/cli/explain/b.h"'))
+        self.assertTrue(self.messages(lint.check_includes, "crmd/admin/cli/dashboard/a.cc", '#include "crmd/dashboard/b.h"'))
+        self.assertTrue(self.messages(lint.check_includes, "crmd/dashboard/a.cc", '#include "crmd/admin/cli/explain/b.h"'))
 
     def test_no_command_includes_another(self):
-        self.assertTrue(self.messages(lint.check_includes, "crmd/cli/backup/a.cc", '#include "crmd/cli/cluster/b.h"'))
-        self.assertTrue(self.messages(lint.check_includes, "crmd/services/a.cc", '#include "crmd/cli/cluster/b.h"'))
-        self.assertFalse(self.messages(lint.check_includes, "crmd/cli/backup/a.cc", '#include "crmd/cli/backup/b.h"'))
+        self.assertTrue(self.messages(lint.check_includes, "crmd/admin/cli/backup/a.cc", '#include "crmd/admin/cli/cluster/b.h"'))
+        self.assertTrue(self.messages(lint.check_includes, "crmd/admin/services/a.cc", '#include "crmd/admin/cli/cluster/b.h"'))
+        self.assertFalse(self.messages(lint.check_includes, "crmd/admin/cli/backup/a.cc", '#include "crmd/admin/cli/backup/b.h"'))
 
     def test_new_command_needs_no_row_but_must_use_the_facts(self):
-        example = (lint.ROOT / "tests/unit/crmd/cli/example/node_list/node_list.cc").read_text(encoding="utf-8")
-        self.assertEqual(self.messages(lint.check_includes, "crmd/cli/node_list/node_list.cc", example), [])
+        example = (lint.ROOT / "tests/unit/crmd/admin/cli/example/node_list/node_list.cc").read_text(encoding="utf-8")
+        self.assertEqual(self.messages(lint.check_includes, "crmd/admin/cli/node_list/node_list.cc", example), [])
         for header in lint.RESTRICTED:
-            self.assertTrue(self.messages(lint.check_includes, "crmd/cli/node_list/a.cc", f'#include "{header}"'), header)
+            self.assertTrue(self.messages(lint.check_includes, "crmd/admin/cli/node_list/a.cc", f'#include "{header}"'), header)
 
     def test_only_the_top_level_may_name_the_whole_state(self):
         self.assertTrue(self.messages(lint.check_whole_state, "crmd/core/membership/a.h", "struct ControllerState;"))

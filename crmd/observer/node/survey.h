@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/machines/unit.h"
+#include "crmd/admin/machines/unit.h"
 #include "crmd/observer/core/accounts.h"
 #include "crmd/observer/core/service.h"
 #include "crmd/observer/node/contents.h"

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crmd/admin/change/difference.h"
+#include "crmd/admin/change/downtime.h"
+#include "crmd/admin/change/own_actions.h"
+#include "crmd/admin/change/proposal.h"
+#include "crmd/prediction/prediction.h"
+#include "lib/cib_model/snapshot_reader.h"
+#include "lib/client/cib_client.h"
+
+namespace systole::crmd::change {
+
+/// A change and its consequences.
+struct Preview {
+  xml::Document cib;            ///< as it was read
+  xml::Document configuration;  ///< after the change
+  std::vector<ObjectChange> changes{};
+  prediction::Prediction prediction{};
+  /// One for each step of the prediction.
+  std::vector<std::optional<Downtime>> downtimes{};
+  Warnings warnings{};
+  /// Why the change cannot be made even with --force: access control, or an agent's verdict.
+  std::optional<std::string> refusal{};
+  /// Why the command would refuse it without --force, as clauses.
+  std::vector<std::string> objections{};
+  /// The command also works on the nodes, as the warnings say, and that may interrupt a service.
+  bool has_work = false;
+  bool interrupts_otherwise = false;
+  std::vector<std::string> other_interruptions{};  ///< lines that the prediction does not have
+  /// The command takes the change back by itself.
+  bool is_temporary = false;
+  cib_model::ReadOptions read_options{};  ///< with which the prediction was made
+
+  bool interrupts() const {
+    return interrupts_otherwise || (!changes.empty() && prediction.interrupts());
+  }
+};
+
+/// Reads the whole CIB. Errors: kPermission if access control hides what a prediction needs.
+base::Result<xml::Document> read_whole_cib(client::CibClient& target);
+
+/// Reads the CIB and predicts what `change` would do to it. Nothing is changed.
+base::Result<Preview> make_preview(const Invocation& invocation);
+
+/// What the cluster in `cib` would do with another configuration. `cib` is as before afterwards.
+base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element configuration,
+                                                  const cib_model::ReadOptions& options);
+
+/// For a preview whose stops are followed by starts in a later change.
+void add_restart_downtimes(Preview& preview, const facts::Source& source);
+
+/// Identifies the changes, actions and objections that a preview shows. It does not depend on any
+/// secret.
+std::string plan_id(const Preview& preview);
+
+}  // namespace systole::crmd::change

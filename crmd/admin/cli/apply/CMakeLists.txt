@@ -1,0 +1,5 @@
+systole_library(crmd_admin_cli_apply
+  SOURCES
+    apply.cc
+  DEPS crmd_admin_services
+)

@@ -1,0 +1,19 @@
+systole_library(crmd_admin_cli_cluster
+  SOURCES
+    address.cc
+    address_plan.cc
+    cluster.cc
+    create.cc
+    destroy.cc
+    lifecycle.cc
+    link_state.cc
+    links.cc
+    membership.cc
+    new_conf.cc
+    quorum_device.cc
+    rekey.cc
+    tune.cc
+    unblock.cc
+    votes.cc
+  DEPS crmd_admin_backups crmd_admin_fences lib_witness
+)

@@ -1,0 +1,153 @@
+#include "crmd/admin/cli/service/actions.h"
+
+#include "crmd/admin/machines/unit_guards.h"
+#include "crmd/admin/services/description.h"
+#include "crmd/admin/services/mirror_directories.h"
+#include "crmd/admin/services/service_change.h"
+#include "crmd/admin/services/stopping.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::service_command {
+namespace {
+
+using Derivation = std::function<base::Result<services::Service>(const services::Service&)>;
+
+/// Reads the service, and gives `work` its difference from the value that `derive` makes of it.
+base::Result<void> plan_difference(const facts::Source& source, const std::string& name,
+                                   services::ServiceChange& work, const Derivation& derive) {
+  const auto cib = source.read_cib();
+  if (!cib) return cib.error();
+  const xml::Element configuration = cib->document.root().first_child("configuration");
+  if (!configuration)
+    return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
+  const auto before = services::read_service(configuration, name);
+  const auto after = before ? derive(*before) : before;
+  const auto added = after ? work.add(configuration, {*before, *after}) : after.error();
+  return added ? added : work.review().runner().explain(added.error());
+}
+
+}  // namespace
+
+base::Result<int> add_service(cli::Call& call, change::Application& application,
+                              const std::string& name) {
+  services::ServiceChange work(call, application.source());
+  const auto planned =
+      plan_difference(application.source(), name, work, [&](const services::Service& present) {
+        // An earlier run may have been forced while a node could not be reached.
+        for (const services::Member& member : present.members)
+          work.review().examine_again(member.id);
+        return services::as_added(present, services::read_words(call));
+      });
+  if (!planned) return planned.error();
+  work.review().end_with({.description = "Changing the configuration.",
+                          .run = [] { return base::Result<void>(); },
+                          .take_back = machines::nothing_to_take_back});
+  return work.apply(application);
+}
+
+base::Result<int> change_service(cli::Call& call, change::Application& application,
+                                 const std::string& name) {
+  const services::Words added = services::read_words(call);
+  if (added.empty() && !call.has(kRemove) && !call.has(kIndependentOf))
+    return {base::Errc::kUsage, "say what to change; see systole service change --help"};
+  services::ServiceChange work(call, application.source());
+  const auto planned =
+      plan_difference(application.source(), name, work, [&](services::Service present) {
+        services::Relations& relations = present.relations;
+        for (const std::string& other : call.values(kIndependentOf)) {
+          for (auto* names : {&relations.with, &relations.apart_from, &relations.after})
+            std::erase(*names, other);
+        }
+        return services::as_changed(present, added, call.values(kRemove));
+      });
+  if (!planned) return planned.error();
+  work.begin_with([&](xml::Element configuration) -> base::Result<void> {
+    for (const std::string& other : call.values(kIndependentOf)) {
+      if (auto done = services::make_independent(configuration, name, other); !done) return done;
+    }
+    return {};
+  });
+  return work.apply(application);
+}
+
+base::Result<int> remove_service(cli::Call& call, change::Application& application,
+                                 const std::string& name) {
+  if (const auto node = call.value(kKeepOn))
+    return services::make_plain_service(call, application, name, *node);
+  const auto cib = application.source().read_cib();
+  if (!cib) return cib.error();
+  const xml::Element before = cib->document.root().first_child("configuration");
+  if (!before) return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
+  const auto present = services::read_service(before, name);
+  if (!present) return present.error();
+  const auto review = [&](change::Preview& preview, change::Review& found) {
+    preview.warnings.push_back(present->form == services::Service::Form::kAbsent
+                                   ? base::cat("There is no resource ", name, ".")
+                                   : base::cat(name, " is then deleted, with its constraints."));
+    if (const services::Member* mirror = present->first(model::AgentRole::kMirror)) {
+      preview.warnings.push_back(base::cat(
+          "The mirror keeps its data. The same 'service add' brings them back",
+          mirror->identity() == name ? "" : ", with the old name " + mirror->identity(), "."));
+    }
+    if (const auto emptied = services::mirrored_directories(*present); !emptied.empty()) {
+      preview.warnings.push_back(base::cat(base::join(emptied, " and "),
+                                           " will be empty on all nodes. To go on with the ",
+                                           "data on one server, add --keep-on NODE."));
+    }
+    services::object_to_running(preview, name, found);
+    return change::object_to_outages(preview, application.source(), found);
+  };
+  const auto erase = [&](xml::Element configuration) {
+    return services::write_differences(configuration, {{*present, {name}}});
+  };
+  const auto prepare = [](const change::Preview&) {
+    machines::survive_lost_terminal();
+    return base::Result<void>();
+  };
+  const auto stopped = application.run({.request = services::stopping({name}),
+                                        .review = review,
+                                        .prepare = prepare,
+                                        .must_settle = true});
+  if (!stopped) return stopped.error();
+  if (!*stopped) return application.finish();
+  const auto erased = application.run({.request = {.edit = erase}, .review = review});
+  if (!erased) return erased.error();
+  services::EditReview nodes(call, application.source(), services::Reach::kWherePossible);
+  services::remove_unused_guards(application.source(), before, nodes);
+  return application.finish();
+}
+
+base::Result<int> guard_service(cli::Call& call, change::Application& application,
+                                const std::string& name) {
+  if (!application.source().is_local())
+    return {base::Errc::kUsage, "'guard' works only on a node of the cluster"};
+  services::EditReview edit(call, application.source(), services::Reach::kAllNodes);
+  if (const auto cluster = edit.nodes().cluster(); !cluster) return cluster.error();
+  const auto review = [&](change::Preview& preview, change::Review& found) -> base::Result<void> {
+    const xml::Element configuration = preview.configuration.root();
+    const auto service = change::find_resource(configuration, name);
+    if (!service) return service.error();
+    machines::UnitNames units = machines::guardable_units(*service);
+    std::erase_if(units, [all = machines::guardable_units(configuration)](const std::string& unit) {
+      return !all.contains(unit);
+    });
+    if (units.empty())
+      return {base::Errc::kUsage,
+              base::cat(name, " has no resource of the class systemd outside of a clone")};
+    edit.nodes().leave_out_voters(configuration);
+    edit.nodes().ask([&](machines::Machine& node) -> base::Result<void> {
+      const auto missing = machines::missing_guards(node, configuration, units);
+      if (!missing) return missing.error();
+      for (const auto& guard : *missing)
+        preview.warnings.push_back(base::cat(guard.first, " will start on ", node.name(),
+                                             " only while the cluster runs ", name, " there."));
+      machines::append(edit.work().preparations, machines::guard_steps(node, *missing, {}));
+      return {};
+    });
+    found.has_work = !edit.nodes().unreachable().empty();
+    return {};
+  };
+  return application.complete(edit.around({.review = review}));
+}
+
+}  // namespace systole::crmd::service_command

@@ -1,0 +1,117 @@
+#include "crmd/admin/machines/managed_units.h"
+
+#include <algorithm>
+#include <memory>
+#include "crmd/admin/machines/init_script.h"
+#include "crmd/admin/machines/unit_files.h"
+#include "crmd/admin/machines/unit_survey.h"
+#include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::crmd::machines {
+namespace {
+
+/// It is one job, so that a lost connection cannot leave the unit without its link.
+constexpr const char* kDisableAndKeepLinks = R"(systemctl disable --no-reload -- "$0"; code=$?
+while [ $# -gt 0 ]; do ln -sfn -- "$1" "$2" || code=1; shift 2; done
+systemctl daemon-reload && exit $code)";
+
+base::Result<void> start_or_stop(Machine& machine, const std::string& verb,
+                                 const std::vector<std::string>& units) {
+  if (units.empty()) return {};
+  UnitSurvey survey(machine, {});
+  Job job{{"systemctl", verb, "--"}};
+  for (const std::string& unit : units) {
+    job.argv.push_back(unit);
+    job.timeout =
+        std::max(job.timeout, survey.show(unit).needed_timeout(verb).value_or(job.timeout));
+  }
+  return machine.execute(job);
+}
+
+}  // namespace
+
+UnitNames units_of_agent(const ocf::AgentName& agent) {
+  if (model::traits_of(agent).is(model::AgentRole::kExport)) {
+    return {"nfs-server.service", "nfsdcld.service"};
+  }
+  if (agent.standard != "systemd" && agent.standard != "service") return {};
+  return {ocf::unit_name(agent.type)};
+}
+
+UnitNames managed_units(xml::Element element) {
+  UnitNames units = units_of_agent({std::string(element.attribute_or("class", "")),
+                                    std::string(element.attribute_or("provider", "")),
+                                    std::string(element.attribute_or("type", ""))});
+  for (const xml::Element child : element.children()) {
+    // The units of a bundle are inside its containers.
+    if (!child.is("bundle") && !child.is("status")) units.merge(managed_units(child));
+  }
+  return units;
+}
+
+Step disable_step(Machine& machine, const std::string& unit) {
+  const auto was_enabled = std::make_shared<bool>(false);
+  const auto run = [&machine, unit, was_enabled]() -> base::Result<void> {
+    const auto shown = machine.run({{"systemctl", "show", "--", unit}});
+    const auto links = shown ? links_of_unit(machine, unit) : shown.error();
+    if (!links) return links.error();
+    *was_enabled = is_enabled_unit_or_script(Unit(*shown));
+    if (links->empty()) return machine.execute({{"systemctl", "disable", "--", unit}});
+    Job job{{"sh", "-c", kDisableAndKeepLinks, unit}};
+    for (const FileInfo& link : *links) job.argv.insert(job.argv.end(), {link.target, link.path});
+    return machine.execute(job);
+  };
+  return {.description = base::cat("Disabling ", unit, " on ", machine.name(), "."),
+          .run = run,
+          .take_back = [&machine, unit, was_enabled] {
+            return *was_enabled ? machine.execute({{"systemctl", "enable", "--", unit}})
+                                : base::Result<void>();
+          }};
+}
+
+Step stop_step(Machine& machine, const std::vector<std::string>& units) {
+  const auto active = std::make_shared<std::vector<std::string>>();
+  const auto run = [&machine, units, active] {
+    UnitSurvey survey(machine, {});
+    for (std::vector<std::string> open = units; !open.empty();) {
+      const std::string name = open.back();
+      open.pop_back();
+      if (std::ranges::count(*active, name) > 0 || !survey.show(name).is_active()) continue;
+      active->push_back(name);
+      for (const std::string& other : survey.show(name).related("RequiredBy BoundBy ConsistsOf"))
+        open.push_back(other);
+    }
+    return start_or_stop(machine, "stop", units);
+  };
+  return {.description = base::cat("Stopping the units on ", machine.name(), "."),
+          .run = run,
+          .take_back = [&machine, active] { return start_or_stop(machine, "start", *active); }};
+}
+
+base::Result<void> disable_units(Machine& machine, const UnitNames& units, Runner& runner) {
+  UnitSurvey survey(machine, units);
+  std::vector<std::string> names;
+  for (const std::string& name : units) {
+    const auto report = survey.report(name);
+    if (!report) return report.error();
+    bool has_trigger = false;
+    for (const Starter& starter : report->starters) {
+      if (starter.kind != Starter::Kind::kDependent) names.push_back(starter.unit);
+      has_trigger = has_trigger || starter.kind == Starter::Kind::kTrigger;
+    }
+    const auto state = machine.check_agent({{"systemd", "", name}, name});
+    if (!state) return state.error();
+    // A trigger can start the unit at any time until it is stopped itself.
+    if (state->is_enabled || state->is_active || has_trigger) names.push_back(name);
+  }
+  if (names.empty()) return {};
+  Steps steps;
+  steps.reserve(names.size() + 1);
+  for (const std::string& name : names) steps.push_back(disable_step(machine, name));
+  steps.push_back(stop_step(machine, names));
+  return runner.run(steps);
+}
+
+}  // namespace systole::crmd::machines

@@ -1,0 +1,216 @@
+#include "crmd/admin/mirrors/directory.h"
+
+#include <algorithm>
+
+#include "crmd/admin/mirrors/disk.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::mirrors {
+namespace {
+
+constexpr std::chrono::hours kWalkTimeout{1};
+
+base::Result<void> require_no_mount(machines::Machine& node, const std::string& path) {
+  const auto mounts = node.run({{"findmnt", "--noheadings", "--list", "--output", "TARGET"}});
+  if (!mounts) return mounts.error();
+  for (const std::string_view target : base::split(*mounts, "\n")) {
+    if (!machines::lies_in(base::trim(target), path)) continue;
+    return {base::Errc::kUnsafe,
+            base::cat("a file system is mounted on ", base::trim(target), " on ", node.name(),
+                      "; the directory of a mirror must be an ordinary directory")};
+  }
+  return {};
+}
+
+struct IdDifferences {
+  std::vector<std::string> clauses;
+  std::vector<std::string> commands;  ///< for the peer
+};
+
+/// `owner` is "passwd ID NAME" or "group ID NAME".
+base::Result<void> compare_id(machines::Machine& source, machines::Machine& peer,
+                              const std::vector<std::string_view>& owner, IdDifferences& found) {
+  // An id without a name means the same everywhere.
+  if (owner.size() != 3 || owner[1] == owner[2]) return {};
+  const auto entry = peer.attempt({{"getent", std::string(owner[0]), std::string(owner[2])}});
+  if (!entry) return entry.error();
+  const std::vector<std::string_view> fields = base::split(entry->out, ":");
+  const bool exists = fields.size() > 2;
+  if (exists && fields[2] == owner[1]) return {};
+  const std::string name = base::shell_quote(owner[2]);
+  const std::string_view kind = owner[0] == "passwd" ? "user" : "group";
+  found.clauses.push_back(base::cat(
+      "the ", kind, " ", owner[2], " has the id ", owner[1], " on ", source.name(), ", but ",
+      exists ? base::cat("the id ", fields[2]) : "does not exist", " on ", peer.name()));
+  if (kind == "user" && !exists)
+    found.commands.push_back("useradd --system --no-user-group " + name);
+  found.commands.push_back(
+      base::cat("/usr/share/systole/set-id --restart-units ", kind, " ", name, " ", owner[1]));
+  return {};
+}
+
+}  // namespace
+
+base::Result<Mount> find_mount(machines::Machine& node, const std::string& device) {
+  const auto found = node.attempt({{"findmnt", "--noheadings", "--first-only", "--output",
+                                    "FSTYPE,TARGET", "--source", device}});
+  if (!found) return found.error();
+  const std::vector<std::string_view> words = base::split(found->out, " \n");
+  if (words.size() != 2) {
+    return {base::Errc::kBusy, "the mirror is not mounted; start its service first"};
+  }
+  return Mount{std::string(words[0]), std::string(words[1])};
+}
+
+base::Result<Directory> inspect_directory(machines::Machine& node, const std::string& path) {
+  const auto found = node.list(path, machines::Depth::kItself);
+  if (!found) return found.error();
+  if (found->empty()) return Directory();
+  if (found->front().kind != machines::FileInfo::Kind::kFolder) {
+    return {base::Errc::kUnsafe,
+            base::cat(path, " on ", node.name(), " is a link or a file; give the real directory")};
+  }
+  const auto plain = require_no_mount(node, path);
+  const auto entry =
+      plain ? node.run({{"find", path, "-mindepth", "1", "-print", "-quit"}}) : plain.error();
+  const auto bytes = entry ? size_of(node, path) : entry.error();
+  if (!bytes) return bytes.error();
+  return Directory{!entry->empty(), *bytes};
+}
+
+base::Result<std::uint64_t> size_of(machines::Machine& node, const std::string& path) {
+  // A running service may delete a file while du counts, which makes du exit with 1.
+  const auto usage = node.attempt(
+      {{"du", "--summarize", "--one-file-system", "--block-size=1", "--", path}, "", kWalkTimeout});
+  if (!usage) return usage.error();
+  return base::parse_integer<std::uint64_t>(usage->out.substr(0, usage->out.find('\t')))
+      .value_or(0);
+}
+
+bool has_more_data(const Directory& other, const Directory& own) {
+  // Two new installations of one database differ by less than this.
+  constexpr std::uint64_t kSameSize = 16 << 10;
+  return other.has_data && (!own.has_data || other.bytes > own.bytes + kSameSize);
+}
+
+base::Error unclear_source(const std::string& path, const machines::Machine& node,
+                           const Directory& own, const machines::Machine& peer,
+                           const Directory& other) {
+  return {base::Errc::kUsage, base::cat(path, " has ", size_text(own.bytes), " on ", node.name(),
+                                        " and ", size_text(other.bytes), " on ", peer.name(),
+                                        "; name the node that has your data with --from NODE")};
+}
+
+base::Result<void> require_free_space(machines::Machine& node, const std::string& path,
+                                      std::uint64_t bytes) {
+  constexpr std::uint64_t kReserve = 16U << 20U;
+  const auto listed = node.run({{"df", "--block-size=1", "--output=avail,target", "--", path}});
+  if (!listed) return listed.error();
+  const std::vector<std::string_view> words =
+      base::split(std::string_view(*listed).substr(listed->find('\n') + 1), " \n");
+  const auto free = base::parse_integer<std::uint64_t>(words.empty() ? "" : words.front());
+  if (!free || *free >= bytes + kReserve) return {};
+  return {base::Errc::kTooLarge,
+          base::cat(words.back(), " on ", node.name(), " has only ", size_text(*free),
+                    " free, and the copy needs ", size_text(bytes + kReserve))};
+}
+
+base::Result<void> require_same_ids(machines::Machine& source, machines::Machine& peer,
+                                    const std::vector<std::string>& paths, int levels) {
+  if (paths.empty()) return {};
+  machines::Job list{
+      {"sh", "-c", R"(find "$@" -maxdepth "$0" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)",
+       base::cat(levels)},
+      "",
+      kWalkTimeout};
+  list.argv.insert(list.argv.end(), paths.begin(), paths.end());
+  const auto owners = source.run(list);
+  if (!owners) return owners.error();
+  IdDifferences found;
+  for (const std::string_view line : base::split(*owners, "\n")) {
+    if (auto done = compare_id(source, peer, base::split(line, " "), found); !done) return done;
+  }
+  if (found.clauses.empty()) return {};
+  return {base::Errc::kUnsafe, base::cat(base::join(found.clauses, ",\n  and "), ".\nFirst run on ",
+                                         peer.name(), ":\n  ", base::join(found.commands, "\n  "))};
+}
+
+std::string copy_unit(const std::string& mirror) {
+  return "systole-mirror-" + mirror;
+}
+
+base::Result<std::string> run_copy(machines::Machine& node, const std::string& mirror,
+                                   const std::vector<std::string>& argv) {
+  if (const auto ended = node.attempt({{"systemctl", "stop", copy_unit(mirror)}}); !ended)
+    return ended.error();
+  // For other types of unit, an end by SIGTERM counts as success.
+  machines::Job job{{"systemd-run", "--quiet", "--wait", "--pipe", "--collect",
+                     "--service-type=oneshot", "--unit", copy_unit(mirror)},
+                    "",
+                    kCopyTimeout};
+  // systemd replaces variables in a command line.
+  for (const std::string& word : argv) {
+    std::string& escaped = job.argv.emplace_back();
+    for (const char c : word) escaped.append(c == '$' ? 2 : 1, c);
+  }
+  return node.run(job);
+}
+
+base::Result<void> require_unused(machines::Machine& node, const std::string& path) {
+  // Processes end while find looks at them, so its exit status means nothing.
+  const auto open = node.attempt(
+      {{"sh", "-c", R"(find /proc/[0-9]*/fd -lname "$0/*" -printf '%h %l' -quit)", path}});
+  if (!open) return open.error();
+  const std::vector<std::string_view> parts = base::split(open->out, "/");
+  if (parts.size() < 2) return {};
+  return {base::Errc::kBusy,
+          base::cat("the process ", parts[1], " on ", node.name(), " still uses ",
+                    open->out.substr(open->out.find(' ') + 1), "; stop it, or give its --unit")};
+}
+
+base::Result<void> require_unchanged(machines::Machine& node, const std::string& path,
+                                     const std::string& reference) {
+  const auto changed =
+      node.attempt({{"find", path, "-cnewer", reference, "-print", "-quit"}, "", kWalkTimeout});
+  if (!changed) return changed.error();
+  if (changed->code == 0 && changed->out.empty()) return {};
+  return {base::Errc::kBusy,
+          base::cat(changed->out.empty() ? path : base::trim(changed->out), " on ", node.name(),
+                    " has changed during the copy; stop the program that writes there")};
+}
+
+base::Result<std::vector<std::string>> find_outward_links(
+    machines::Machine& node, const std::string& path, const std::vector<std::string>& mirrored) {
+  constexpr const char* kScript = R"sh(find "$0" -type l -xtype d | while IFS= read -r link; do
+  target=$(realpath -- "$link")/
+  for inside; do case $target in "$(realpath -m -- "$inside")"/*) continue 2 ;; esac; done
+  printf '%s\n' "$link"
+done | head -n 5)sh";
+  machines::Job job{{"sh", "-c", kScript, path}, "", kWalkTimeout};
+  job.argv.insert(job.argv.end(), mirrored.begin(), mirrored.end());
+  const auto found = node.run(job);
+  if (!found) return found.error();
+  const std::vector<std::string_view> lines = base::split(*found, "\n");
+  return std::vector<std::string>(lines.begin(), lines.end());
+}
+
+base::Result<std::string> name_for_original(machines::Machine& node, const std::string& path) {
+  for (int number = 1;; ++number) {
+    std::string name = base::cat(path, ".before-mirror", number > 1 ? base::cat("-", number) : "");
+    const auto taken = node.list(name, machines::Depth::kItself);
+    if (!taken) return taken.error();
+    if (taken->empty()) return name;
+  }
+}
+
+base::Result<void> replace_with_empty(machines::Machine& node, const std::string& path,
+                                      const std::string& original) {
+  const auto old = node.list(path, machines::Depth::kItself);
+  auto done =
+      old ? node.execute({{"mv", "--no-target-directory", "--", path, original}}) : old.error();
+  if (done && !old->empty()) done = node.write(old->front(), "");
+  return done ? node.execute({{"sync", "--file-system", "--", original}}) : done;
+}
+
+}  // namespace systole::crmd::mirrors

@@ -1,0 +1,123 @@
+#include "crmd/admin/mirrors/drbd.h"
+
+#include "agents/native/mirror/control/settings.h"
+#include "crmd/admin/machines/retry.h"
+#include "crmd/admin/mirrors/resource_file.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::mirrors {
+
+base::Result<DrbdState> read_drbd_state(machines::Machine& node, const std::string& name) {
+  const auto shown = node.attempt({{"drbdsetup", "events2", "--now", "--statistics", name}});
+  if (!shown) return shown.error();
+  DrbdState state;
+  for (const std::string_view word : base::split(shown->out, " \n")) {
+    const std::string_view key = word.substr(0, word.find(':'));
+    const std::string_view value = word.substr(word.find(':') + 1);
+    // The peer's role comes later.
+    if (key == "role" && state.role.empty()) state.role = value;
+    if (key == "connection") state.connection = value;
+    if (key == "disk") state.disk = value;
+    if (key == "peer-disk") state.peer_disk = value;
+    if (key == "replication") state.replication = value;
+    const std::uint64_t number = base::parse_integer<std::uint64_t>(value).value_or(0);
+    if (key == "size") state.size_kib = number;
+    if (key == "out-of-sync") state.out_of_sync_kib = number;
+  }
+  return state;
+}
+
+base::Result<void> require_drbd(machines::Machine& node) {
+  for (const std::string path :
+       {"/usr/lib/ocf/resource.d/linbit/drbd", "/usr/lib/drbd/crm-fence-peer.sh"}) {
+    const auto found = node.list(path, machines::Depth::kItself);
+    if (!found) return found.error();
+    if (!found->empty()) continue;
+    return {base::Errc::kNoSuchFile, base::cat(node.name(), " needs the package drbd-utils")};
+  }
+  const auto module = node.attempt({{"modinfo", "--field", "version", "drbd"}});
+  if (!module) return module.error();
+  if (module->code != 0) {
+    return {base::Errc::kNoSuchFile,
+            base::cat("the kernel of ", node.name(),
+                      " has no module drbd; boot a kernel that has it, such as Debian's")};
+  }
+  if (!module->out.starts_with("9.")) return {};
+  return {base::Errc::kUnsupported,
+          base::cat(node.name(), " has DRBD ", base::trim(module->out),
+                    ", but this command sets up only DRBD 8.4, which Debian's kernel has")};
+}
+
+base::Result<void> require_native_agent(machines::Machine& node) {
+  const auto found = node.list(std::string(mirror::kProgramPath), machines::Depth::kItself);
+  if (!found) return found.error();
+  if (!found->empty()) return {};
+  return {base::Errc::kNoSuchFile,
+          base::cat(node.name(), " has no agent ocf:systole:mirror; upgrade Systole there first")};
+}
+
+base::Result<void> ask_agent(machines::Machine& node, const std::string& name,
+                             std::string request) {
+  return node.execute({{std::string(mirror::kProgramPath), "ask", name, std::move(request)}});
+}
+
+base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words) {
+  constexpr int kUnknownRequest = 2;
+  if (const auto installed = require_native_agent(node); !installed) {
+    if (installed.error().code == base::Errc::kNoSuchFile) return std::string();
+    return installed.error();
+  }
+  words.insert(words.begin(), {std::string(mirror::kProgramPath), "disk"});
+  const machines::Job job{std::move(words)};
+  auto result = node.attempt(job);
+  if (result && result->code == kUnknownRequest) return std::string();
+  return node.output_of(job, std::move(result));
+}
+
+base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words) {
+  const auto output = ask_about_disk(node, std::move(words));
+  return output ? base::Result<void>() : output.error();
+}
+
+base::Result<void> create_copy(machines::Machine& node, const std::string& name,
+                               const std::string& disk) {
+  base::Result<void> done = node.execute({{"modprobe", "drbd"}});
+  // Otherwise the agent could put the old disk back into the file, and create-md would destroy it.
+  if (done) done = tell_about_disk(node, {"reserve", name, disk});
+  if (done) done = drbdadm(node, name, {"create-md", "--force"});
+  return done ? tell_about_disk(node, {"claim", name, disk}) : done;
+}
+
+base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
+                           std::vector<std::string> words) {
+  words.insert(words.begin(), "drbdadm");
+  words.push_back(name);
+  // The metadata of a large disk take a while to write.
+  return node.execute({std::move(words), "", std::chrono::minutes(10)});
+}
+
+base::Result<void> bring_up(machines::Machine& node, const std::string& name) {
+  base::Result<void> done = node.execute({{"modprobe", "drbd"}});
+  if (done) done = tell_about_disk(node, {"find", name});
+  return done ? drbdadm(node, name, {"adjust"}) : done;
+}
+
+base::Result<void> await_connection(machines::Machine& node, const std::string& name) {
+  return machines::retry(std::chrono::seconds(40), [&]() -> base::Result<void> {
+    const auto state = read_drbd_state(node, name);
+    if (!state) return state.error();
+    if (state->connection == "Connected") return {};
+    return {base::Errc::kUnreachable,
+            base::cat("DRBD on ", node.name(), " does not connect to its peer (", state->connection,
+                      "). Open the TCP port of ", resource_path(name),
+                      " in both firewalls, and see dmesg")};
+  });
+}
+
+base::Result<void> write_resource_file(machines::Machine& node, const std::string& name,
+                                       const std::string& text) {
+  const auto written = node.update({.path = resource_path(name), .mode = 0600}, text);
+  return written ? base::Result<void>() : written.error();
+}
+
+}  // namespace systole::crmd::mirrors

@@ -1,0 +1,79 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "crmd/admin/machines/machine.h"
+
+/// DRBD on one node.
+namespace systole::crmd::mirrors {
+
+/// In DRBD's own words. All are empty if the resource is not up.
+struct DrbdState {
+  std::string connection{};
+  std::string role{};
+  std::string disk{};
+  std::string peer_disk{};
+  std::string replication{};
+  std::uint64_t size_kib = 0;
+  std::uint64_t out_of_sync_kib = 0;
+
+  bool is_in_sync() const { return disk == "UpToDate" && peer_disk == "UpToDate"; }
+  bool is_verifying() const { return replication.starts_with("Verify"); }
+};
+
+base::Result<DrbdState> read_drbd_state(machines::Machine& node, const std::string& name);
+
+/// kNoSuchFile, with the package to install, unless the node has the tools and the kernel module.
+base::Result<void> require_drbd(machines::Machine& node);
+
+/// kNoSuchFile if the node has an earlier release, without ocf:systole:mirror.
+base::Result<void> require_native_agent(machines::Machine& node);
+
+/// Sends a request of agents/native/mirror/control/channel.h. An error unless the answer is yes.
+base::Result<void> ask_agent(machines::Machine& node, const std::string& name, std::string request);
+
+/// Runs a request of agents/native/mirror/agent/disk_command.h, and returns its output. On a node
+/// of an earlier release it does nothing, and the output is empty.
+base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words);
+/// The same without the output.
+base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words);
+
+/// Writes new metadata to the disk, and makes it the node's copy. The resource file must name it.
+base::Result<void> create_copy(machines::Machine& node, const std::string& name,
+                               const std::string& disk);
+
+/// Keeps the agent from repairing DRBD while a command works on it. It does nothing for a mirror
+/// that is stopped or has LINBIT's agent.
+class RepairHold {
+ public:
+  RepairHold(machines::Machine& node, std::string name)
+      : node_(node), name_(std::move(name)), is_held_(ask_agent(node_, name_, "hold").ok()) {}
+  ~RepairHold() {
+    // The hold also ends by itself.
+    if (is_held_) static_cast<void>(ask_agent(node_, name_, "release"));
+  }
+  RepairHold(const RepairHold&) = delete;
+  RepairHold& operator=(const RepairHold&) = delete;
+
+ private:
+  machines::Machine& node_;
+  std::string name_;
+  bool is_held_;
+};
+
+/// Runs `drbdadm WORDS... NAME`.
+base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
+                           std::vector<std::string> words);
+
+/// Loads the module, finds the disk, and makes the resource run as its file says.
+base::Result<void> bring_up(machines::Machine& node, const std::string& name);
+
+/// Waits until the two ends talk to each other.
+base::Result<void> await_connection(machines::Machine& node, const std::string& name);
+
+/// Writes the resource file, which only root may read because of its secret.
+base::Result<void> write_resource_file(machines::Machine& node, const std::string& name,
+                                       const std::string& text);
+
+}  // namespace systole::crmd::mirrors

@@ -1,0 +1,63 @@
+#include "crmd/admin/mirrors/readdress.h"
+
+#include <filesystem>
+#include <list>
+#include <map>
+#include "crmd/admin/mirrors/drbd.h"
+#include "crmd/admin/mirrors/resource_file.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::mirrors {
+namespace {
+
+/// The standby leaves first, so that the primary knows that its peer is outdated, and keeps
+/// writing.
+base::Result<void> reconnect_mirror(const std::string& name,
+                                    const std::vector<machines::Machine*>& nodes) {
+  std::vector<machines::Machine*> running;
+  std::list<RepairHold> holds;
+  for (machines::Machine* node : nodes) {
+    const auto state = read_drbd_state(*node, name);
+    if (!state) return state.error();
+    if (state->role.empty()) continue;
+    running.insert(state->role == "Primary" ? running.end() : running.begin(), node);
+    holds.emplace_back(*node, name);
+  }
+  for (machines::Machine* node : running) {
+    if (auto done = bring_up(*node, name); !done) return done;
+  }
+  return running.size() < 2 ? base::Result<void>() : await_connection(*running.front(), name);
+}
+
+}  // namespace
+
+base::Result<machines::Steps> plan_new_address(const std::vector<machines::Machine*>& nodes,
+                                               const std::string& from, const std::string& to) {
+  machines::Steps steps;
+  std::map<std::string, std::vector<machines::Machine*>> ends;
+  for (machines::Machine* node : nodes) {
+    const auto files = node->list("/etc/drbd.d", machines::Depth::kTree);
+    if (!files) return files.error();
+    for (const machines::FileInfo& file : *files) {
+      const std::string name = std::filesystem::path(file.path).stem();
+      if (file.path != resource_path(name) || file.kind != machines::FileInfo::Kind::kFile)
+        continue;
+      const auto present = node->read(file.path);
+      if (!present) return present.error();
+      const std::string text = with_address(present->value_or(""), from, to);
+      if (!has_address(text, to)) continue;
+      steps.push_back(machines::write_step(
+          base::cat("Writing ", file.path, " on ", node->name(), "."), *node, file, text));
+      if (!disk_in(text, node->name()).empty()) ends[name].push_back(node);
+    }
+  }
+  steps.reserve(steps.size() + ends.size());
+  for (const auto& mirror : ends) {
+    steps.push_back(
+        {.description = base::cat("Connecting the mirror ", mirror.first, " over ", to, "."),
+         .run = [mirror] { return reconnect_mirror(mirror.first, mirror.second); }});
+  }
+  return steps;
+}
+
+}  // namespace systole::crmd::mirrors

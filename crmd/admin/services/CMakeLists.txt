@@ -1,0 +1,47 @@
+# Services: their value, their resources, their file, and their work on machines.
+pkg_check_modules(YAML_CPP REQUIRED IMPORTED_TARGET GLOBAL yaml-cpp)
+file(GLOB kinds CONFIGURE_DEPENDS kinds/*.cc)
+systole_library(crmd_admin_services
+  SOURCES
+    candidates.cc
+    claims.cc
+    cluster_files.cc
+    description.cc
+    edit_review.cc
+    engine.cc
+    file_copies.cc
+    first_start.cc
+    kinds.cc
+    large_file.cc
+    likely_data.cc
+    mirror_directories.cc
+    metadata_cache.cc
+    needed_files.cc
+    node_work.cc
+    project_volumes.cc
+    relations.cc
+    renaming.cc
+    restart_review.cc
+    service.cc
+    service_change.cc
+    service_index.cc
+    settings_copy.cc
+    stopping.cc
+    unit_takeover.cc
+    way_back.cc
+    wishes.cc
+    witness_cover.cc
+    words.cc
+    writing.cc
+    file/file_change.cc
+    file/omitted_settings.cc
+    file/renamed_entries.cc
+    file/services_file.cc
+    file/yaml_tree.cc
+    ${kinds}
+    comparison.cc
+    guest_definition.cc
+    standby_review.cc
+  DEPS agents_native_health_target crmd_admin_mirrors crmd_observer_request
+  SYSTEM PkgConfig::YAML_CPP
+)

@@ -1,8 +1,0 @@
-# The archive of systole backup, which systole cluster destroy writes too.
-systole_library(crmd_backups
-  SOURCES
-    archive.cc
-    collect.cc
-    present_witness.cc
-  DEPS crmd_services
-)

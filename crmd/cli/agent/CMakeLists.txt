@@ -1,4 +1,0 @@
-systole_library(crmd_cli_agent
-  SOURCES agent.cc options.cc
-  DEPS agents_tester lib_cli_command
-)

@@ -1,5 +1,0 @@
-systole_library(crmd_cli_apply
-  SOURCES
-    apply.cc
-  DEPS crmd_services
-)

@@ -1,4 +1,0 @@
-systole_library(crmd_cli_dashboard
-  SOURCES dashboard.cc
-  DEPS lib_cli_command
-)

@@ -1,4 +1,0 @@
-systole_library(crmd_cli_explain
-  SOURCES explain.cc
-  DEPS crmd_facts policy_render_explain policy_render_view
-)

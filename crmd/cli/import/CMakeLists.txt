@@ -1,4 +1,0 @@
-systole_library(crmd_cli_import
-  SOURCES import.cc output_folder.cc
-  DEPS lib_cli_command lib_client lib_import lib_process_child
-)

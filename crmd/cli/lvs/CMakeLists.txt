@@ -1,4 +1,0 @@
-systole_library(crmd_cli_lvs
-  SOURCES listing.cc lvs.cc resources.cc
-  DEPS agents_native_lvs_control crmd_facts lib_netlink
-)

@@ -1,7 +1,0 @@
-systole_library(crmd_cli_sync
-  SOURCES
-    hosts_file.cc
-    service_sync.cc
-    sync.cc
-  DEPS crmd_services
-)

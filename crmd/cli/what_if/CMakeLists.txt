@@ -1,4 +1,0 @@
-systole_library(crmd_cli_what_if
-  SOURCES matrix_text.cc what_if.cc
-  DEPS crmd_facts crmd_what_if
-)

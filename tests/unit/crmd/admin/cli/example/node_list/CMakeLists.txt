@@ -1,0 +1,1 @@
+systole_library(crmd_admin_cli_node_list SOURCES node_list.cc DEPS crmd_facts)

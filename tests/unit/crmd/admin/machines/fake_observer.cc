@@ -1,0 +1,64 @@
+// The observer of a fake machine. It runs the real comparison. Every service uses /etc/nginx,
+// /etc/hosts, and the paths in the entry "used paths" of Host::memory.
+
+#include "crmd/observer/core/accounts.h"
+#include "crmd/observer/core/comparison.h"
+#include "crmd/observer/request.h"
+#include "lib/base/md5.h"
+#include "lib/base/strings.h"
+#include "tests/unit/crmd/admin/machines/fake_world.h"
+
+namespace systole::crmd::fake {
+namespace {
+
+observer::Inventory inventory_of(const Host& host, const Host& source) {
+  using Type = observer::File::Type;
+  observer::Inventory found{.has_hosts = true};
+  const std::string roots = "/etc/nginx " + source.recall("used paths");
+  for (const std::string_view root : base::split(roots, " ")) {
+    for (const std::string& path : host.tree(std::string(root))) {
+      const machines::FileInfo& file = host.files.at(path).info;
+      if (path.ends_with(".log")) continue;
+      found.files[path] = {
+          .type = file.kind == machines::FileInfo::Kind::kFolder ? Type::kFolder : Type::kFile,
+          .owner = file.owner,
+          .digest = file.digest + file.target};
+    }
+  }
+  found.hosts = observer::read_hosts(host.text("/etc/hosts"), {},
+                                     [](std::string_view text) { return base::md5_hex(text); });
+  if (host.memory.contains("id of www")) found.groups["www"] = host.recall("id of www");
+  return found;
+}
+
+}  // namespace
+
+machines::JobResult fake_observer(const Process& process) {
+  if (process.host.memory.contains("no observer")) return exited(127);
+  if (process.has("refresh")) return printed();
+  if (process.has("defaults")) {
+    std::string paths;
+    for (const std::string_view path : base::split(process.input, "\n")) {
+      if (process.host.text(std::string(path)) == "as packaged") paths += base::cat(path, "\n");
+    }
+    return printed(paths);
+  }
+  const auto request = observer::parse_request(process.input);
+  if (!request) return exited(65);
+  if (process.has("describe")) {
+    return printed(
+        observer::to_text(observer::Profile{.service = request->service.name,
+                                            .node = request->node,
+                                            .needs = inventory_of(process.host, process.host)}));
+  }
+  const auto profile = observer::parse_profile(request->profile);
+  if (!profile) return exited(65);
+  const observer::Inventory own = inventory_of(process.host, process.world.hosts.at(profile->node));
+  std::map<std::string, observer::UnixTime> since;
+  const auto findings = observer::compare(
+      {request->service, *profile, own, request->node, request->node}, "", 0, since);
+  return printed(
+      model::readiness_value({.services = {{profile->service, profile->node, true, findings}}}));
+}
+
+}  // namespace systole::crmd::fake

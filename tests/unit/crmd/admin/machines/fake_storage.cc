@@ -1,0 +1,159 @@
+// The disks of the fake machines: one for a mirror on node1 and on node2, and a shared one for sbd.
+
+#include <gtest/gtest.h>
+#include <algorithm>
+#include "crmd/admin/mirrors/resource_file.h"
+#include "lib/base/strings.h"
+#include "tests/unit/crmd/admin/machines/fake_world.h"
+
+namespace systole::crmd::fake {
+namespace {
+
+using base::cat;
+using machines::JobResult;
+
+std::uint64_t mebibytes(const Host& host, const std::string& key) {
+  return base::parse_integer<std::uint64_t>(host.recall(key)).value_or(0);
+}
+
+Host& peer_of(const Process& process) {
+  Host& first = process.world.hosts.at("node1");
+  return &process.host == &first ? process.world.hosts.at("node2") : first;
+}
+
+void replicate(const Process& process, const std::string& key, const std::string& value) {
+  process.host.memory[key] = value;
+  peer_of(process).memory[key] = value;
+}
+
+bool is_mirror_connected(const Process& process) {
+  const Host& peer = peer_of(process);
+  return peer.memory.contains("role") && process.host.memory.contains("role") &&
+         !peer.memory.contains("split") && !process.host.memory.contains("split");
+}
+
+JobResult fake_drbdadm(const Process& process) {
+  Facts& memory = process.host.memory;
+  const std::string usable = cat(mebibytes(process.host, "disk size") - 1);
+  if (process.has("create-md")) {
+    memory["mirror size"] = usable;
+    for (const char* key : {"file system", "file system size", "data", "folders"})
+      memory.erase(key);
+  } else if (process.has("adjust")) {
+    const std::string text = process.host.text(mirrors::resource_path(process.argv.back()));
+    if (text.empty() || !memory.contains("mirror size")) return exited(1);
+    memory["resource"] = text;
+    memory.try_emplace("role", "Secondary");
+  } else if (process.has("down")) {
+    if (memory.contains("mounted")) return exited(1);
+    for (const char* key : {"role", "resource"}) memory.erase(key);
+  } else if (process.has("primary") || process.has("secondary")) {
+    if (!memory.contains("role")) return exited(1);
+    memory["role"] = process.has("primary") ? "Primary" : "Secondary";
+  } else if (process.has("resize")) {
+    replicate(process, "mirror size", usable);
+  } else if (process.has("--discard-my-data")) {
+    memory.erase("split");
+  }
+  return printed();
+}
+
+JobResult fake_drbdsetup(const Process& process) {
+  const Host& host = process.host;
+  if (!process.has("events2") || !host.memory.contains("role")) return printed();
+  return printed(cat("role:", host.recall("role"),
+                     " disk:UpToDate size:", mebibytes(host, "mirror size") << 10U,
+                     is_mirror_connected(process) ? " connection:Connected peer-disk:UpToDate"
+                                                  : " connection:StandAlone"));
+}
+
+JobResult fake_lsblk(const Process& process) {
+  if (process.has("SIZE")) return printed(cat(mebibytes(process.host, "mirror size") << 20U));
+  return printed(cat("sdb ", mebibytes(process.host, "disk size") << 20U, " 0 ",
+                     process.host.memory.contains("large sectors") ? 4096 : 512, "\n"));
+}
+
+JobResult fake_wipefs(const Process& process) {
+  for (const char* key : {"mirror size", "file system", "file system size", "data", "folders"}) {
+    if (process.has("--all")) process.host.memory.erase(key);
+  }
+  return printed(cat(process.host.memory.contains("mirror size") ? "drbd 1\n" : "",
+                     process.host.recall("file system")));
+}
+
+/// Unless a test sets the facts, the command reads the signatures, as on a node of release 0.5.
+JobResult fake_mirror_agent(const Process& process) {
+  return printed(process.has("show") ? process.host.recall("disk facts") : "");
+}
+
+JobResult fake_resize2fs(const Process& process) {
+  replicate(process, "file system size", process.host.recall("mirror size"));
+  return printed();
+}
+
+JobResult fake_mkfs(const Process& process) {
+  replicate(process, "file system", "ext4 " + *(std::ranges::find(process.argv, "-U") + 1));
+  replicate(process, "data", "");
+  return fake_resize2fs(process);
+}
+
+JobResult fake_dumpe2fs(const Process& process) {
+  return printed(cat("Block count:   ", mebibytes(process.host, "file system size") << 8U,
+                     "\nBlock size:    4096\n"));
+}
+
+JobResult fake_mount(const Process& process) {
+  process.host.memory.erase("mounted");
+  if (process.argv.front() == "mount") process.host.memory["mounted"] = process.argv.back();
+  return printed();
+}
+
+/// The copy of a directory to the mirror.
+JobResult fake_systemd_run(const Process& process) {
+  const std::string mounted = process.host.recall("mounted");
+  EXPECT_TRUE(!mounted.empty() && process.argv.back().starts_with(mounted));
+  std::string data = mounted == process.argv.back() ? "" : process.host.recall("data") + "+";
+  for (const std::string& path : process.host.tree(*(process.argv.end() - 2)))
+    data += process.host.text(path);
+  replicate(process, "data", data);
+  const std::string& target = process.argv.back();
+  if (target != mounted) replicate(process, "folders", target.substr(target.rfind('/') + 1) + "\n");
+  return printed();
+}
+
+JobResult fake_findmnt(const Process& process) {
+  return printed(process.has("--source") && process.host.recall("role") == "Primary"
+                     ? "ext4 /srv/data\n"
+                     : "");
+}
+
+JobResult fake_sbd(const Process& process) {
+  Facts& shared = process.world.shared;
+  if (process.has("create"))
+    shared["sbd disk"] = cat("Timeout (watchdog) : ", process.argv.at(4),
+                             "\nTimeout (msgwait) : ", process.argv.at(6), "\n");
+  return shared.contains("sbd disk") ? printed(shared["sbd disk"]) : exited(1);
+}
+
+}  // namespace
+
+Programs storage_programs() {
+  return {
+      {"drbdadm", fake_drbdadm},
+      {"drbdsetup", fake_drbdsetup},
+      {"lsblk", fake_lsblk},
+      {"wipefs", fake_wipefs},
+      {"resize2fs", fake_resize2fs},
+      {"mkfs.ext4", fake_mkfs},
+      {"dumpe2fs", fake_dumpe2fs},
+      {"mount", fake_mount},
+      {"umount", fake_mount},
+      {"systemd-run", fake_systemd_run},
+      {"findmnt", fake_findmnt},
+      {"sbd", fake_sbd},
+      {"mirror", fake_mirror_agent},
+      // It lists the further directories on a mirror that is taken back.
+      {"unshare", [](const Process& process) { return printed(process.host.recall("folders")); }}};
+}
+
+}  // namespace systole::crmd::fake
