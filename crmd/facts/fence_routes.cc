@@ -143,7 +143,7 @@ FenceRoute FenceRoutes::guards(const fencing::Configuration& fencer,
   FenceRoute devices;
   for (const Device& device : fencer.devices) {
     if (fencing::is_watchdog(device) && !has_watchdog) continue;
-    if (fencing::may_guard(device, target)) devices.push_back(&device);
+    if (fencing::may_cover(device, target)) devices.push_back(&device);
   }
   if (has_watchdog && !fencer.watchdog_configured) devices.push_back(&implicit_watchdog());
   return devices;

@@ -105,7 +105,7 @@ bool reports_power(const Device& device) {
          device.agent != "fence_legacy" && (word.empty() || word == "status");
 }
 
-bool may_guard(const Device& device, std::string_view target) {
+bool may_cover(const Device& device, std::string_view target) {
   return device.host_check() != HostCheck::kStaticList || device.lists_target(target);
 }
 

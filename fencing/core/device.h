@@ -121,7 +121,7 @@ bool has_address(const Device& device);
 bool reports_power(const Device& device);
 
 /// Whether the device is meant for `target`, as far as its parameters tell.
-bool may_guard(const Device& device, std::string_view target);
+bool may_cover(const Device& device, std::string_view target);
 
 /// Whether a reboot is the same as "off" and then "on". That holds for power switches on the
 /// network, unless their actions are redefined. It does not hold for sbd or for storage fencing.

@@ -168,7 +168,7 @@ Hold make_hold(const Context& context, const Operation& operation, const RunOrde
   return hold;
 }
 
-void hold_run(Context& context, const Operation& operation, RunOrder order) {
+void delay_run(Context& context, const Operation& operation, RunOrder order) {
   State& state = context.state;
   const Hold made = make_hold(context, operation, order);
   const Run& run = add_run(context, std::move(order));
@@ -215,7 +215,7 @@ void start_attempt_run(Context& context, const Operation& operation, RunOrder or
   } else if (order.delay == milliseconds(0)) {
     return start_with_preflight(context, operation, std::move(order));
   }
-  hold_run(context, operation, std::move(order));
+  delay_run(context, operation, std::move(order));
 }
 
 void on_poll_due(Context& context, RunId held) {

@@ -68,7 +68,7 @@ std::string own_watchdog_fault(const State& state) {
 
 bool can_be_compared(const State& state, const Device& device, const std::string& target) {
   return device.capabilities.known && switches_power(device) && reports_power(device) &&
-         may_guard(device, target) && node_number(state, target) != NodeNumber() &&
+         may_cover(device, target) && node_number(state, target) != NodeNumber() &&
          !is_one_of_several_hosts(state, device, target);
 }
 

@@ -19,7 +19,7 @@ std::vector<DeviceLevel> devices_by_level(const std::vector<Level>& levels,
                                           const std::string& target) {
   std::vector<DeviceLevel> found(levels.size());
   for (const Device& device : devices) {
-    if (is_watchdog(device) || !may_guard(device, target)) continue;
+    if (is_watchdog(device) || !may_cover(device, target)) continue;
     if (levels.empty()) found.push_back({&device});
     for (std::size_t i = 0; i < levels.size(); ++i) {
       if (std::ranges::count(levels[i].devices, device.id) > 0) found[i].push_back(&device);

@@ -132,7 +132,7 @@ ActionResult answer(const State& state, const Run& run) {
   if (run.action != Action::kList || device == state.devices.end()) return success();
   std::string names;
   for (const auto& [name, id] : state.configuration.node_ids) {
-    if (may_guard(device->second.device, name)) names += name + "\n";
+    if (may_cover(device->second.device, name)) names += name + "\n";
   }
   return success(std::move(names));
 }
@@ -168,7 +168,7 @@ bool covers_target(const State& state, const Device& device, const std::string& 
   if (target.empty()) return true;
   const NodeNumber node = node_number(state, target);
   // What resets a remote node when it is lost nobody has told.
-  return node != NodeNumber() && node != state.self.number && may_guard(device, target) &&
+  return node != NodeNumber() && node != state.self.number && may_cover(device, target) &&
          reset_time(state, target) > milliseconds(0);
 }
 

@@ -25,7 +25,7 @@ class Attempts {
       if (has_just_failed_here(ban.resource)) broken.insert(ban.resource);
     }
     const std::set<RscId> banned = banned_services();
-    if (!broken.empty() || !banned.empty()) hold_ties(movable_, pins_, placement_);
+    if (!broken.empty() || !banned.empty()) pin_ties(movable_, pins_, placement_);
     cancel_wishes(banned);
     if (broken.empty()) return std::move(placement_);
     std::set<RscId> retried = with_idle_supports(status_, placement_, broken);
@@ -83,8 +83,8 @@ class Attempts {
   }
 
   /// Places again until each working resource either stays, or goes where `reference` has it.
-  void hold_to(const Placement& reference, const std::set<RscId>& ignored, const FailureBans& bans,
-               Pins& pins, Placement& placement) const {
+  void pin_to(const Placement& reference, const std::set<RscId>& ignored, const FailureBans& bans,
+              Pins& pins, Placement& placement) const {
     for (;;) {
       const std::size_t count = pins.size();
       for (const RscId id : leaving(placement, ignored)) {
@@ -99,8 +99,8 @@ class Attempts {
 
   /// Between equal scores, the number of resources on each node decides, which each attempt
   /// changes. This places again until no working resource moves for that reason.
-  void hold_ties(const std::set<RscId>& ignored, Pins& pins, Placement& placement,
-                 const std::set<RscId>& muted = {}) const {
+  void pin_ties(const std::set<RscId>& ignored, Pins& pins, Placement& placement,
+                const std::set<RscId>& muted = {}) const {
     for (;;) {
       const std::size_t count = pins.size();
       for (const RscId id : leaving(placement, ignored)) {
@@ -127,7 +127,7 @@ class Attempts {
       if (broken.contains(id) || !clone_of(status_, id)) absent.emplace(id, std::nullopt);
     }
     Placement reference = place_with(bans_, absent);
-    hold_ties(retried, absent, reference);
+    pin_ties(retried, absent, reference);
     follow(reference, retried);
   }
 
@@ -153,7 +153,7 @@ class Attempts {
     }
     Pins pins = pins_;
     Placement reference = place_with(bans_, pins, banned);
-    hold_ties(movable_, pins, reference, banned);
+    pin_ties(movable_, pins, reference, banned);
     follow(reference, movable_);
   }
 
@@ -161,7 +161,7 @@ class Attempts {
   void follow(const Placement& reference, const std::set<RscId>& ignored) {
     Pins pins = pins_;
     Placement held = place_with(bans_, pins);
-    hold_to(reference, ignored, bans_, pins, held);
+    pin_to(reference, ignored, bans_, pins, held);
     for (std::size_t i = 0; i < held.resources.size(); ++i) {
       // The moves are needed, as when a dependent must leave its node.
       if (placement_.resources[i].node && !held.resources[i].node &&
@@ -180,7 +180,7 @@ class Attempts {
     for (const FailureBans::Attempt& attempt : attempts) bans.lift(attempt);
     Pins pins = pins_;
     Placement tried = place_with(bans, pins);
-    hold_to(placement_, movable_, bans, pins, tried);
+    pin_to(placement_, movable_, bans, pins, tried);
     const auto is_movable = [&](RscId id) { return movable_.contains(id); };
     if (!std::ranges::all_of(interrupted(status_, placement_, tried), is_movable)) return false;
     bans_ = std::move(bans);

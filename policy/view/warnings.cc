@@ -4,7 +4,7 @@
 
 #include "lib/model/impairments.h"
 #include "lib/model/node_warnings.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {

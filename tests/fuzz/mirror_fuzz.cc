@@ -24,7 +24,7 @@ std::vector<std::string> systole::fuzz::seeds() {
       "    ns:1 nr:2 dw:3 dr:4 al:5 bm:0 lo:0 pe:1 ua:0 ap:0 ep:1 wo:f oos:4096\n"
       "\t[==>.................] sync'ed: 15.0% (4096/8192)K\n";
   return {proc_drbd, "call helper name:db conn-name:peer volume:0 helper:split-brain",
-          to_text(mirror::PeerMessage{.token = "a", .lease_seconds = 9, .is_linked = true}),
+          to_text(mirror::PeerMessage{.token = "a", .window_seconds = 9, .is_linked = true}),
           to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
           to_text(model::MirrorReport())};
 }

@@ -11,8 +11,8 @@
    Each BUG_ option breaks one rule or one assumption. */
 
 #define COPIES (2 * MIRRORS)
-#define LEASE 1
-#define WAIT (BUG_NO_MARGIN -> LEASE : LEASE + 1)
+#define WINDOW 1
+#define WAIT (BUG_NO_MARGIN -> WINDOW : WINDOW + 1)
 
 #define self _pid
 #define peer (_pid ^ 1)
@@ -34,7 +34,7 @@ bool ahead[COPIES];              /* the peer counts as outdated, so writes need 
 bool half_copied[COPIES];
 
 /* The watcher. A reboot clears all of it. */
-byte lease[COPIES] = LEASE;
+byte window[COPIES] = WINDOW;
 bool confirmed[COPIES] = true;
 bool sole[COPIES];
 byte waited[COPIES];
@@ -51,7 +51,7 @@ inline new_token(c) {
 inline go_down(c) {
   wired(c) = false; primary[c] = false; linked[c] = false; overdue[c] = false;
   new_token(c); yield[c] = false; sole[c] = false; waited[c] = 0; peer_is_gone[c] = false;
-  lease[c] = (BUG_LEASE_AFTER_BOOT && !half_copied[c] -> LEASE : 0)
+  window[c] = (BUG_WINDOW_AFTER_BOOT && !half_copied[c] -> WINDOW : 0)
 }
 
 inline reboot(n) {
@@ -62,19 +62,19 @@ inline reboot(n) {
 
 inline see_link(c) {
   linked[c] = true; new_token(c); waited[c] = 0;
-  WHEN(sole[c]) lease[c] = 0; sole[c] = false END_WHEN;
+  WHEN(sole[c]) window[c] = 0; sole[c] = false END_WHEN;
   WHEN(!BUG_FENCING_OUTLASTS_LINK) peer_is_gone[c] = false END_WHEN
 }
 
 inline tick(c) {
   WHEN(runs(c) || !BUG_CLOCK_STOPS_IN_PAUSE)
     /* With DRBD's own handler, the primary goes on after a time, and the standby never learns that. */
-    WHEN(lease[c] > 0 && !BUG_STOCK_HANDLER) lease[c]-- END_WHEN;
+    WHEN(window[c] > 0 && !BUG_STOCK_HANDLER) window[c]-- END_WHEN;
     WHEN(!runs(c) && !BUG_PAUSE_KEEPS_TOKEN) new_token(c) END_WHEN
   END_WHEN;
   WHEN(runs(c))
     overdue[c] = linked[c] && !wired(c);
-    WHEN(confirmed[c]) lease[c] = LEASE END_WHEN;
+    WHEN(confirmed[c]) window[c] = WINDOW END_WHEN;
     WHEN(primary[c] && !linked[c] && !ahead[c] && waited[c] < WAIT) waited[c]++ END_WHEN
   END_WHEN
 }
@@ -102,7 +102,7 @@ end:
        printf("copy %d connects\n", self);
        assert(complete[self] && !ahead[peer] && (ahead[self] || complete[peer]));
        wired(self) = true; see_link(self); see_link(peer);
-       WHEN(ahead[self]) half_copied[peer] = true; lease[peer] = 0 END_WHEN }
+       WHEN(ahead[self]) half_copied[peer] = true; window[peer] = 0 END_WHEN }
   /* The target learns of the end of a resync before the source does. */
   :: d_step { wired(self) && half_copied[self] -> printf("copy %d has caught up\n", self);
        half_copied[self] = false; complete[self] = true; new_token(self) }
@@ -111,16 +111,16 @@ end:
        printf("copy %d completes a write\n", self); assert(complete[self]);
        WHEN(!wired(self)) complete[peer] = false END_WHEN }
 
-  /* The lease */
+  /* The window */
   :: d_step { runs(self) && linked[self] && !ahead[self] && linked[peer] && !confirmed[peer] -> echo[peer] = true }
-  :: d_step { runs(self) && linked[self] && !half_copied[self] && (echo[self] || BUG_LEASE_WITHOUT_ECHO) ->
-       printf("copy %d gets its lease\n", self); echo[self] = false; confirmed[self] = true; lease[self] = LEASE }
+  :: d_step { runs(self) && linked[self] && !half_copied[self] && (echo[self] || BUG_WINDOW_WITHOUT_ECHO) ->
+       printf("copy %d gets its window\n", self); echo[self] = false; confirmed[self] = true; window[self] = WINDOW }
   :: d_step { runs(self) && !linked[self] && !linked[peer] && !primary[self] && !sole[self] && !ahead[self] ->
        printf("copy %d yields\n", self); yield[peer] = true;
-       WHEN(!BUG_YIELD_KEEPS_LEASE) lease[self] = 0 END_WHEN }
+       WHEN(!BUG_YIELD_KEEPS_WINDOW) window[self] = 0 END_WHEN }
 
   /* The rule, and DRBD's handler */
-  :: d_step { runs(self) && !linked[self] && (primary[self] || lease[self] > 0) &&
+  :: d_step { runs(self) && !linked[self] && (primary[self] || window[self] > 0) &&
               (peer_is_gone[self] || yield[self] || waited[self] == WAIT) ->
        printf("copy %d may write alone\n", self); sole[self] = true; waited[self] = 0 }
   :: d_step { runs(self) && sole[self] -> ahead[self] = true; waited[self] = 0 }

@@ -18,7 +18,7 @@ def mirror(name: str, file: str, condition: str, broken: str) -> Mutant:
 
 WITNESS_MUTANTS = [
     guard("unlisted-copy-takes", "record.cc", "if (right != kAllRights) return !owner_of(right).empty()",
-          "if (right != kAllRights) return !(BUG && right != kHolderRight) && !owner_of(right).empty()"),
+          "if (right != kAllRights) return !(BUG && right != kSoleRight) && !owner_of(right).empty()"),
     guard("read-is-enough", "rights.cc", "result.was_written && names_node", "(BUG || result.was_written) && names_node"),
     guard("unsettled-node-promises", "rights.cc", "if (is_idle(right)) promised_[right]",
           "if (is_idle(right) || (BUG && !owns(right))) promised_[right]"),

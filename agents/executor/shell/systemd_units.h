@@ -13,7 +13,7 @@
 #include "agents/executor/shell/unit_files.h"
 #include "agents/executor/shell/unit_manager.h"
 #include "lib/daemon/event_loop.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 
 namespace systole::executor {
 

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "lib/base/strings.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 #include "lib/ocf/unit_name.h"
 #include "lib/process/marker.h"
 

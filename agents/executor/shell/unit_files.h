@@ -13,7 +13,7 @@ namespace systole::executor {
 inline constexpr std::string_view kControlled = "Cluster Controlled ";
 
 /// The files that exist while the cluster runs a unit on this node: its drop-in, and its permit
-/// (lib/model/unit_guard.h).
+/// (lib/model/start_condition.h).
 class UnitFiles {
  public:
   /// A permit goes into the first of `permit_folders` that takes it.

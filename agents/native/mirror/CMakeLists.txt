@@ -3,7 +3,7 @@
 systole_core_library(agents_native_mirror_core
   SOURCES
     core/copy.cc
-    core/lease_rule.cc
+    core/window_rule.cc
     core/peer_message.cc
     core/repairs.cc
     core/stall.cc

@@ -97,7 +97,7 @@ machines::Steps preparation_steps(const WitnessPlan& plan) {
                                               plan.host->name(), "."),
                      .run = [&plan] { return install_etcd(*plan.host, plan.instance); },
                      .take_back = [&plan] { return remove_etcd(*plan.host, plan.settings.id); },
-                     .guards_earlier_steps = true});
+                     .protects_earlier_steps = true});
   }
   const auto test = [&plan](machines::Machine& node) {
     return use_record(node, "try", plan.settings.id);
@@ -188,10 +188,10 @@ machines::Steps witness_setup_steps(const WitnessPlan& plan) {
   const bool is_replacement = std::ranges::any_of(plan.nodes, &WitnessNode::may_be_armed);
   machines::Step start{.description = "Starting the guards.",
                        .run = [&plan] { return start_guards(plan); },
-                       .guards_earlier_steps = true};
+                       .protects_earlier_steps = true};
   machines::Step arm{.description = "Telling the guards to use the new witness.",
                      .run = [&plan, is_replacement] { return arm_guards(plan, is_replacement); },
-                     .guards_earlier_steps = true};
+                     .protects_earlier_steps = true};
   machines::Steps steps = preparation_steps(plan);
   steps.push_back(machines::passive_step([&plan] { return expect_surveyed_settings(plan.nodes); }));
   if (is_replacement) {

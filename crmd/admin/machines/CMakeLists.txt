@@ -28,7 +28,7 @@ systole_library(crmd_admin_machines
     timeouts.cc
     unit_containers.cc
     unit_files.cc
-    unit_guards.cc
+    start_conditions.cc
     unit_survey.cc
     watched_paths.cc
     witness_files.cc

@@ -7,7 +7,7 @@
 #include "crmd/admin/machines/network.h"
 #include "crmd/admin/machines/sbd.h"
 #include "crmd/admin/machines/site.h"
-#include "crmd/admin/machines/unit_guards.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/machines/witness_files.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -215,7 +215,7 @@ Steps retire(Machine& node, const corosync_conf::Settings& settings, Runner& run
           {.description = cat("Moving the cluster's files on ", node.name(), " to ",
                               node.backup_folder(), "."),
            .run = disable},
-          passive_step([&] { return remove_guards(node, {}, runner); }),
+          passive_step([&] { return remove_conditions(node, {}, runner); }),
           {.run = [&] { return clear_machine(node); }},
           {.run = [&] { return node.set_aside("/etc/corosync", "authkey"); }},
           {.run = [&] { return node.set_aside("/etc/corosync", "corosync.conf"); }}};

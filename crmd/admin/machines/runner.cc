@@ -95,7 +95,7 @@ base::Error Runner::take_back(base::Error error) {
     error.message +=
         base::cat(description.empty() ? "\nA step" : base::cat("\nThe step \"", description, "\""),
                   " could not be taken back: ", done.error().message);
-    if (steps.back().guards_earlier_steps) break;
+    if (steps.back().protects_earlier_steps) break;
   }
   has_taken_back_ = true;
   has_changed = has_lasting_change_ ? 1 : 0;

@@ -22,7 +22,7 @@ struct Step {
   std::function<base::Result<void>()> take_back{};
   /// If this step cannot be taken back, the steps before it stay too, because they need its result
   /// undone.
-  bool guards_earlier_steps = false;
+  bool protects_earlier_steps = false;
   /// Instead of all the above: returns steps that can be planned only when the earlier ones have
   /// run.
   std::function<base::Result<std::vector<Step>>()> plan{};

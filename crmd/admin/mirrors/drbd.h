@@ -45,21 +45,21 @@ base::Result<void> create_copy(machines::Machine& node, const std::string& name,
 
 /// Keeps the agent from repairing DRBD while a command works on it. It does nothing for a mirror
 /// that is stopped or has LINBIT's agent.
-class RepairHold {
+class RepairPause {
  public:
-  RepairHold(machines::Machine& node, std::string name)
-      : node_(node), name_(std::move(name)), is_held_(ask_agent(node_, name_, "hold").ok()) {}
-  ~RepairHold() {
-    // The hold also ends by itself.
-    if (is_held_) static_cast<void>(ask_agent(node_, name_, "release"));
+  RepairPause(machines::Machine& node, std::string name)
+      : node_(node), name_(std::move(name)), is_paused_(ask_agent(node_, name_, "hold").ok()) {}
+  ~RepairPause() {
+    // The pause also ends by itself.
+    if (is_paused_) static_cast<void>(ask_agent(node_, name_, "release"));
   }
-  RepairHold(const RepairHold&) = delete;
-  RepairHold& operator=(const RepairHold&) = delete;
+  RepairPause(const RepairPause&) = delete;
+  RepairPause& operator=(const RepairPause&) = delete;
 
  private:
   machines::Machine& node_;
   std::string name_;
-  bool is_held_;
+  bool is_paused_;
 };
 
 /// Runs `drbdadm WORDS... NAME`.

@@ -49,7 +49,7 @@ std::string risk_text(const LoneCopy& copy, bool is_forced) {
 /// `drbdadm primary --force` would drop the generation that the two copies have in common. The
 /// peer would then be refused even if it has no writes of its own.
 base::Result<void> clear_outdated_flag(machines::Machine& node, const std::string& name) {
-  const RepairHold hold(node, name);
+  const RepairPause pause(node, name);
   // A resync that began meanwhile would leave a half-copied disk. This fails without a connection.
   static_cast<void>(drbdadm(node, name, {"disconnect", "--force"}));
   const auto state = read_drbd_state(node, name);
@@ -155,7 +155,8 @@ void LoneCopies::survey(const std::vector<std::string>& absent) {
     if (absent.empty() ? !report.needs_consent || !is_here(names[0]) : !is_absent(names[1]))
       continue;
     LoneCopy copy{mirror.name, names[0], names[1], Data::kComplete};
-    // Without a witness, the score proves a lease. With one, it only lets the cluster try.
+    // Without a witness, the score proves an open takeover window. With one, it only lets the
+    // cluster try.
     if (board || !attributes.find(base::cat("master-", mirror.primitive.id())))
       copy.data = read_metadata(copy);
     // After a split brain, each copy says that the other is outdated.

@@ -15,13 +15,13 @@ namespace {
 base::Result<void> reconnect_mirror(const std::string& name,
                                     const std::vector<machines::Machine*>& nodes) {
   std::vector<machines::Machine*> running;
-  std::list<RepairHold> holds;
+  std::list<RepairPause> pauses;
   for (machines::Machine* node : nodes) {
     const auto state = read_drbd_state(*node, name);
     if (!state) return state.error();
     if (state->role.empty()) continue;
     running.insert(state->role == "Primary" ? running.end() : running.begin(), node);
-    holds.emplace_back(*node, name);
+    pauses.emplace_back(*node, name);
   }
   for (machines::Machine* node : running) {
     if (auto done = bring_up(*node, name); !done) return done;

@@ -64,7 +64,7 @@ void make_source(MirrorSetup& setup, const std::string& name) {
 
 /// Reads what an earlier run has left. Returns the node that has the note, if one has.
 Result<std::string> read_earlier_work(MirrorSetup& setup) {
-  std::string holder;
+  std::string owner;
   for (const MirrorSide& side : setup.sides) {
     const auto text = side.node->read(resource_path(setup.request.name));
     const auto note = text ? side.node->read(note_path(setup.request.name)) : text;
@@ -79,14 +79,14 @@ Result<std::string> read_earlier_work(MirrorSetup& setup) {
     }
     const auto renamed = side.node->list(std::string(lines[2]), machines::Depth::kItself);
     if (!renamed) return renamed.error();
-    holder = side.node->name();
+    owner = side.node->name();
     setup.uuid = lines[1];
     if (renamed->empty()) continue;
     setup.original = lines[2];
     setup.stage = Stage::kFilled;
     break;
   }
-  return holder;
+  return owner;
 }
 
 /// The disk of a mirror that has a resource file. The requested one counts only if it has the

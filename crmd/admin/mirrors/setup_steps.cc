@@ -48,7 +48,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
                        "."),
              &MirrorBuilder::keep_original, &MirrorBuilder::return_original)};
     // The service must not start on the empty directory.
-    steps.back().guards_earlier_steps = true;
+    steps.back().protects_earlier_steps = true;
     return steps;
   }
 

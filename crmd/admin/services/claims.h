@@ -14,12 +14,12 @@ class Claims {
   explicit Claims(xml::Element configuration);
 
   /// Whether the primitive with the member's id has the member's claim.
-  bool is_held_by(const Member& member) const;
+  bool is_claimed_by(const Member& member) const;
   /// kExists if a primitive other than the one with the id `except` has the member's claim.
   base::Result<void> check_free(const Member& member, std::string_view except) const;
 
  private:
-  std::map<std::string, std::vector<std::string>> holders_;  ///< the ids, by claim
+  std::map<std::string, std::vector<std::string>> owners_;  ///< the ids, by claim
 };
 
 }  // namespace systole::crmd::services

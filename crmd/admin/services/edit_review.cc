@@ -23,7 +23,7 @@ void object_to_double_claims(const change::Preview& preview,
   const Claims before(preview.cib.root().first_child("configuration"));
   const Claims after(preview.configuration.root());
   for (const Candidate& each : candidates) {
-    if (before.is_held_by(each.member)) continue;
+    if (before.is_claimed_by(each.member)) continue;
     const auto free = after.check_free(each.member, each.member.id);
     if (!free) work.objections.insert(free.error().message);
   }
@@ -72,7 +72,7 @@ base::Result<void> EditReview::examine(const change::Preview& preview) {
     if (auto done = kind->take_over(own); !done) return done;
   }
   review_standbys(all, reach_ != Reach::kOnlyValidation);
-  nodes_.ask([&](machines::Machine& node) { return plan_guarding(all, node); });
+  nodes_.ask([&](machines::Machine& node) { return plan_start_conditions(all, node); });
   return {};
 }
 

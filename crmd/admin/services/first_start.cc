@@ -138,7 +138,7 @@ void FirstStarts::prepare(change::Application& application, const change::Previe
   };
   machines::Steps& moves = review_.work().data_moves;
   if (mirrored_directories(service).empty()) return;
-  moves.insert(moves.begin(), machines::closing_take_back(put_in_place))->guards_earlier_steps =
+  moves.insert(moves.begin(), machines::closing_take_back(put_in_place))->protects_earlier_steps =
       true;
   moves.push_back(machines::passive_step([&way] { return way.departure().skip_unchanged(); }));
 }

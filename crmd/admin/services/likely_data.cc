@@ -29,7 +29,7 @@ std::string real_directory(machines::Machine& node, const std::string& directory
   return real.starts_with('/') ? std::string(base::trim(real)) : directory;
 }
 
-bool holds_data(machines::Machine& node, const std::string& directory) {
+bool has_data(machines::Machine& node, const std::string& directory) {
   if (observer::classify(directory + "/") != observer::PathClass::kOrdinary) return false;
   // A queue is empty most of the time.
   if (observer::lies_in(directory, "/var/spool"))
@@ -57,7 +57,7 @@ std::set<std::string> likely_data_directories(machines::Machine& node,
     const auto overlaps = [&](const std::string& mount) {
       return observer::lies_in(directory, mount) || observer::lies_in(mount, directory);
     };
-    return std::ranges::any_of(cluster.mounts, overlaps) || !holds_data(node, directory);
+    return std::ranges::any_of(cluster.mounts, overlaps) || !has_data(node, directory);
   });
   return found;
 }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "crmd/admin/machines/unit_guards.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/service_index.h"
 #include "crmd/admin/services/stopping.h"
@@ -186,15 +186,15 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
     first_starts_.prepare(application, preview);
     base::Result<void> done = prepare(preview);
     if (!done) return done;
-    const base::Result<void> guarded = first_starts_.begin(application, preview);
-    return guarded ? guarded : base::Result<void>(whole.take_back(guarded.error()));
+    const base::Result<void> begun = first_starts_.begin(application, preview);
+    return begun ? begun : base::Result<void>(whole.take_back(begun.error()));
   };
   const auto done = application.run(whole);
   // The errors of the steps and of the commit have their explanation.
   if (!done) return before ? done.error() : review_.runner().explain(done.error());
   if (before) {
     if (auto finished = first_starts_.finish(application); !finished) return finished.error();
-    remove_unused_guards(source_, before->root(), review_);
+    remove_unused_conditions(source_, before->root(), review_);
     if (auto cleared = review_.runner().run(review_.work().after_commit); !cleared)
       application.add_difference(cleared.error().message);
   }
@@ -204,22 +204,23 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
   return application.finish();
 }
 
-void remove_unused_guards(const facts::Source& source, xml::Element before, EditReview& review) {
-  const machines::UnitNames guarded = machines::guardable_units(before);
-  if (!source.is_local() || guarded.empty()) return;
+void remove_unused_conditions(const facts::Source& source, xml::Element before,
+                              EditReview& review) {
+  const machines::UnitNames earlier = machines::conditionable_units(before);
+  if (!source.is_local() || earlier.empty()) return;
   const auto cib = source.read_cib();
   if (!cib) return;
   const machines::UnitNames managed =
-      machines::guardable_units(cib->document.root().first_child("configuration"));
-  if (std::ranges::includes(managed, guarded)) return;
+      machines::conditionable_units(cib->document.root().first_child("configuration"));
+  if (std::ranges::includes(managed, earlier)) return;
   machines::Runner& runner = review.runner();
   // The change is committed, so its steps must stay.
   runner.note_change();
   review.nodes().leave_out_voters(before);
   review.nodes().ask(
-      [&](machines::Machine& node) { return machines::remove_guards(node, managed, runner); });
+      [&](machines::Machine& node) { return machines::remove_conditions(node, managed, runner); });
   for (const auto& entry : review.nodes().unreachable()) {
-    runner.say(base::cat("The guards' files stay on ",
+    runner.say(base::cat("The start conditions stay on ",
                          entry.first.empty() ? "the nodes" : entry.first,
                          ". They lose their effect when the cluster runs there."));
   }

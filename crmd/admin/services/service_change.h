@@ -46,8 +46,8 @@ class ServiceChange {
   Edit first_edit_;
 };
 
-/// Removes the guards of the units that have ceased to be resources since the configuration
-/// `before`. It may fail, because each controller also lifts them.
-void remove_unused_guards(const facts::Source& source, xml::Element before, EditReview& review);
+/// Removes the start conditions of the units that have ceased to be resources since the
+/// configuration `before`. It may fail, because each controller also lifts them.
+void remove_unused_conditions(const facts::Source& source, xml::Element before, EditReview& review);
 
 }  // namespace systole::crmd::services

@@ -18,13 +18,13 @@ using machines::Machine;
 using Paths = std::set<std::string>;
 
 bool may_be_copied(const std::string& path, const observer::ClusterFacts& cluster) {
-  const auto holds_data = [&](const std::string& mount) {
+  const auto has_data = [&](const std::string& mount) {
     return machines::lies_in(path, mount) || machines::lies_in(mount, path);
   };
   return path == observer::normal_path(path) && check_shareable(path) &&
          observer::classify(path) != observer::PathClass::kIdentity &&
          observer::classify(path) != observer::PathClass::kTable &&
-         !machines::is_witness_path(path) && std::ranges::none_of(cluster.mounts, holds_data);
+         !machines::is_witness_path(path) && std::ranges::none_of(cluster.mounts, has_data);
 }
 
 /// Those of `paths` that the node has as a package has installed them.

@@ -4,7 +4,7 @@
 
 #include "crmd/admin/machines/init_script.h"
 #include "crmd/admin/machines/managed_units.h"
-#include "crmd/admin/machines/unit_guards.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "lib/base/strings.h"
 #include "lib/cib/group_mounts.h"
 
@@ -75,7 +75,7 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
         .push_back(machines::stop_step(node, stopped));
 }
 
-base::Result<void> plan_guarding(const Takeover& takeover, machines::Machine& node) {
+base::Result<void> plan_start_conditions(const Takeover& takeover, machines::Machine& node) {
   const xml::Element after = takeover.preview.configuration.root();
   machines::UnitNames names;
   machines::UnitNames newcomers;
@@ -85,13 +85,14 @@ base::Result<void> plan_guarding(const Takeover& takeover, machines::Machine& no
   }
   if (cib::exclusive_mounts(after) !=
       cib::exclusive_mounts(takeover.preview.cib.root().first_child("configuration")))
-    names.merge(machines::guarded_units(node, after));
-  const auto guards = machines::missing_guards(node, after, names);
-  if (!guards) return guards.error();
-  machines::append(takeover.work.preparations, machines::guard_steps(node, *guards, newcomers));
-  if (takeover.preview.changes.empty() && !guards->empty())
+    names.merge(machines::units_with_condition(node, after));
+  const auto conditions = machines::missing_conditions(node, after, names);
+  if (!conditions) return conditions.error();
+  machines::append(takeover.work.preparations,
+                   machines::condition_steps(node, *conditions, newcomers));
+  if (takeover.preview.changes.empty() && !conditions->empty())
     takeover.work.announcements.push_back(
-        base::cat("The units get their guards on ", node.name(), "."));
+        base::cat("The units get their start conditions on ", node.name(), "."));
   return {};
 }
 

@@ -14,7 +14,8 @@ using UnitReports = std::map<std::string, machines::UnitReport>;
 /// which the cluster does not run yet.
 void plan_disabling(const Takeover& takeover, machines::Machine& node, const UnitReports& units);
 
-/// Adds the steps that guard the candidates' units, and the units that pull in a new mount.
-base::Result<void> plan_guarding(const Takeover& takeover, machines::Machine& node);
+/// Adds the steps that give start conditions to the candidates' units, and to the units that pull
+/// in a new mount.
+base::Result<void> plan_start_conditions(const Takeover& takeover, machines::Machine& node);
 
 }  // namespace systole::crmd::services

@@ -62,7 +62,7 @@ class PlainService {
               cat(copied.error().message, "\n", service_.name, " stays in the cluster.")};
     }
     if (const auto left = leave_cluster(); !left) return edit_.runner().explain(left.error());
-    remove_unused_guards(application_.source(), before, edit_);
+    remove_unused_conditions(application_.source(), before, edit_);
     for (const machines::Step& step : starts_) {
       const auto done = edit_.runner().run({step});
       if (done) continue;

@@ -4,7 +4,7 @@
 #include <cctype>
 
 #include "lib/base/strings.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 
 namespace systole::observer {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "crmd/observer/node/processes.h"
 #include "lib/daemon/threads.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 #include "lib/process/boot_clock.h"
 #include "lib/process/file.h"
 
@@ -34,9 +34,9 @@ microseconds thread_time() {
 }
 
 bool is_managed_unit(const std::string& unit) {
-  const std::string guard =
-      base::cat(model::kAdministratorsUnits, "/", unit, ".d/", model::kGuardDropIn);
-  return access(guard.c_str(), F_OK) == 0 ||
+  const std::string drop_in =
+      base::cat(model::kAdministratorsUnits, "/", unit, ".d/", model::kConditionDropIn);
+  return access(drop_in.c_str(), F_OK) == 0 ||
          access(model::permit_path(model::kClaimPermits, unit).c_str(), F_OK) == 0;
 }
 

@@ -28,9 +28,9 @@ class FileWatch {
   FileWatch(const FileWatch&) = delete;
   FileWatch& operator=(const FileWatch&) = delete;
 
-  /// Sets the file systems and the owners (see processes.h). A unit with a guard or a permit is
-  /// watched anyway, because a new service starts before the observer has read of it. Returns
-  /// whether the kernel can watch all of these file systems.
+  /// Sets the file systems and the owners (see processes.h). A unit with a start condition or a
+  /// permit is watched anyway, because a new service starts before the observer has read of it.
+  /// Returns whether the kernel can watch all of these file systems.
   bool configure(WatchedMounts mounts, std::set<std::string> owners);
 
   /// What was seen since the last call.

@@ -12,7 +12,7 @@
 #include "crmd/observer/node/inspection.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 
 namespace systole::observer {
 namespace {

@@ -10,7 +10,7 @@
 #include "lib/cib/group_mounts.h"
 #include "lib/model/agent_traits.h"
 #include "lib/model/carrier.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 #include "lib/model/unit_restarts.h"
 #include "lib/ocf/unit_name.h"
 
@@ -97,8 +97,9 @@ void HostWatch::permit_unmanaged_units() {
   Names managed;
   for (const auto& [id, unit] : units_) managed.insert(unit);
   worker_.submit([managed, folder = context_.lasting_folder] {
-    replace_markers(folder, model::kPermitPrefix,
-                    needlessly_guarded_units(std::string(model::kAdministratorsUnits), managed));
+    replace_markers(
+        folder, model::kPermitPrefix,
+        units_with_needless_condition(std::string(model::kAdministratorsUnits), managed));
   });
 }
 

@@ -15,10 +15,10 @@
 
 namespace systole::crmd {
 
-/// Keeps this machine's systemd and the cluster informed of each other (lib/model/unit_guard.h). It
-/// lifts the guards of the units that the cluster does not manage, marks the addresses that it does
-/// not manage, and reports the managed units that run here without a claim, or that restart
-/// without an order. It does not poll.
+/// Keeps this machine's systemd and the cluster informed of each other
+/// (lib/model/start_condition.h). It lifts the start conditions of the units that the cluster does
+/// not manage, marks the addresses that it does not manage, and reports the managed units that run
+/// here without a claim, or that restart without an order. It does not poll.
 class HostWatch {
  public:
   struct Context {

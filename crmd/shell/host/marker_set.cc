@@ -9,13 +9,13 @@
 
 #include "lib/base/log.h"
 #include "lib/cib/store/durable_file.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 #include "lib/process/marker.h"
 
 namespace systole::crmd {
 namespace {
 
-constexpr std::size_t kLargestGuard = 1 << 20;
+constexpr std::size_t kLargestDropIn = 1 << 20;
 
 std::vector<std::filesystem::path> paths_in(const std::string& folder) {
   std::vector<std::filesystem::path> paths;
@@ -46,16 +46,16 @@ void replace_markers(const std::string& folder, std::string_view prefix,
   }
 }
 
-std::set<std::string> needlessly_guarded_units(const std::string& folder,
-                                               const std::set<std::string>& managed) {
+std::set<std::string> units_with_needless_condition(const std::string& folder,
+                                                    const std::set<std::string>& managed) {
   const auto is_managed = [&](std::string_view unit) {
     return managed.contains(std::string(unit));
   };
   std::set<std::string> units;
   for (const std::filesystem::path& path : paths_in(folder)) {
     if (path.extension() != ".d" || is_managed(path.stem().native())) continue;
-    const auto text = cib::read_file(path / model::kGuardDropIn, kLargestGuard);
-    if (text && *text && std::ranges::none_of(model::guard_owners(**text), is_managed))
+    const auto text = cib::read_file(path / model::kConditionDropIn, kLargestDropIn);
+    if (text && *text && std::ranges::none_of(model::condition_owners(**text), is_managed))
       units.insert(path.stem());
   }
   return units;

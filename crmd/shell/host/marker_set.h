@@ -11,8 +11,9 @@ namespace systole::crmd {
 void replace_markers(const std::string& folder, std::string_view prefix,
                      std::set<std::string> names);
 
-/// The units that have a guard among the drop-ins below `folder`, which serves none of `managed`.
-std::set<std::string> needlessly_guarded_units(const std::string& folder,
-                                               const std::set<std::string>& managed);
+/// The units that have a start condition among the drop-ins below `folder`, which serves none of
+/// `managed`.
+std::set<std::string> units_with_needless_condition(const std::string& folder,
+                                                    const std::set<std::string>& managed);
 
 }  // namespace systole::crmd

@@ -107,7 +107,7 @@ void Guard::on(const Asked& asked) {
     return;
   }
   const bool is_for_mirror = !asked.mirror.empty();
-  const std::string right = is_for_mirror ? copy_right(asked.mirror) : std::string(kHolderRight);
+  const std::string right = is_for_mirror ? copy_right(asked.mirror) : std::string(kSoleRight);
   if (asked.request == GuardRequest::kOverride && (is_for_mirror || !hears_peer())) {
     rights_.force(has_separate_rights() ? right : std::string(kAllRights), record_.revision());
     if (!is_for_mirror) deposed_ = new_token();
@@ -115,7 +115,7 @@ void Guard::on(const Asked& asked) {
   if (asked.request == GuardRequest::kDepose) withholds_until_ = seen_.now + kWithholdingLasts;
   wish(right);
   // Rule 11: after a split, the winner gets all mirrors.
-  if (is_for_mirror && !hears_peer() && needs_win(asked.mirror)) wish(kHolderRight);
+  if (is_for_mirror && !hears_peer() && needs_win(asked.mirror)) wish(kSoleRight);
 }
 
 void Guard::on(const PeerMessage& message) {
@@ -139,7 +139,7 @@ void Guard::on(const RecordResult& result) {
   const std::optional<Milliseconds> asked_at = record_.finish(seen_.now, result);
   if (!asked_at || !seen_.is_armed || seen_.name.empty()) return;
   rights_.read(result, seen_.name);
-  if (!result.record.names_other(kHolderRight, seen_.name) && !rights_.is_bound(kHolderRight))
+  if (!result.record.names_other(kSoleRight, seen_.name) && !rights_.is_bound(kSoleRight))
     lease_.extend(*asked_at);
 }
 
@@ -157,18 +157,18 @@ void Guard::renew_wishes() {
   }
   const bool is_peer_idle = peer_ && peer_->weight == 0;
   // The witness may die next, and the only node that serves must not depend on it then.
-  if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) wish(kHolderRight);
+  if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) wish(kSoleRight);
   // Until Corosync stops, a promise can still replace a witness that has only just failed.
   if (hears_peer() && is_peer_idle && goes_on() && (is_leaving_ || peer_->is_leaving)) {
-    wish(kHolderRight);
+    wish(kSoleRight);
     if (peer_->is_leaving && !record_.trouble(seen_.now).empty()) wish_for_left_copies();
   }
   std::erase_if(wishes_, [&](const auto& each) { return each.second.until <= seen_.now; });
-  if (!could_serve() && !is_sole()) wishes_.erase(std::string(kHolderRight));
+  if (!could_serve() && !is_sole()) wishes_.erase(std::string(kSoleRight));
   if (!has_separate_rights() || seen_.name.empty()) return;
   if (configuration.fences_by_lease) {
     wishes_.erase(lease_right(seen_.name));
-    if (wishes_.contains(kHolderRight)) wish(lease_right(configuration.peer));
+    if (wishes_.contains(kSoleRight)) wish(lease_right(configuration.peer));
   } else if (configuration.has_quorum) {
     wish(lease_right(seen_.name));
   }
@@ -204,7 +204,7 @@ RightSet Guard::settled_rights() const {
   }
   if (configuration.fences_by_lease) settled.insert(lease_right(seen_.name));
   if (!hears_peer() || !deposed_.empty()) return settled;
-  settled.emplace(kHolderRight);
+  settled.emplace(kSoleRight);
   settled.insert(lease_right(peer_->name));
   const auto is_settled = [&](const std::string& each) {
     return settled.contains(copy_right(each));
@@ -215,10 +215,10 @@ RightSet Guard::settled_rights() const {
 }
 
 /// Rules 10 and 12.
-bool Guard::is_turn_to_hold() const {
-  const auto wished = wishes_.find(kHolderRight);
-  if (wished == wishes_.end() || is_barred(kHolderRight) ||
-      record_.record().names_other(kHolderRight, seen_.name)) {
+bool Guard::is_turn_to_be_sole() const {
+  const auto wished = wishes_.find(kSoleRight);
+  if (wished == wishes_.end() || is_barred(kSoleRight) ||
+      record_.record().names_other(kSoleRight, seen_.name)) {
     return false;
   }
   const bool goes_first =
@@ -239,7 +239,7 @@ bool Guard::needs_win(std::string_view mirror) const {
 /// The wanted rights that this node should take now, if they are free. Safety does not depend on
 /// this choice.
 RightSet Guard::due_rights() const {
-  const bool wins = is_sole() || is_turn_to_hold();
+  const bool wins = is_sole() || is_turn_to_be_sole();
   RightSet due;
   for (const auto& [right, wished] : wishes_) {
     const std::string_view mirror = mirror_of_right(right);
@@ -269,7 +269,7 @@ std::optional<Record> Guard::record_to_write() const {
 
 bool Guard::answer(const Asked& asked) {
   if (asked.request == GuardRequest::kGoodbye) {
-    return !hears_peer() || is_sole() || has_overlap(peer_->rights.owned, kHolderRight) ||
+    return !hears_peer() || is_sole() || has_overlap(peer_->rights.owned, kSoleRight) ||
            (weight() > 0 ? peer_->weight != 0 : !peer_->goes_on);
   }
   if (!asked.mirror.empty()) return rights_.owns(copy_right(asked.mirror));
@@ -309,7 +309,7 @@ std::optional<PeerMessage> Guard::message_to_send() {
 model::WitnessReport Guard::report() const {
   const std::vector<std::string>& mirrors = seen_.configuration.mirrors;
   std::vector<std::string> unlisted;
-  bool is_clear = seen_.configuration.has_quorum && rights_.is_idle(kHolderRight);
+  bool is_clear = seen_.configuration.has_quorum && rights_.is_idle(kSoleRight);
   for (const std::string& mirror : mirrors) {
     if (is_barred(copy_right(mirror))) unlisted.push_back(mirror);
     is_clear = is_clear && rights_.is_idle(copy_right(mirror));
@@ -318,10 +318,10 @@ model::WitnessReport Guard::report() const {
   return {.id = seen_.id,
           .trouble = seen_.is_armed ? record_.trouble(seen_.now)
                                     : std::string(model::witness_trouble::kUnarmed),
-          .holder = std::string(record_.record().owner_of(kHolderRight)),
+          .holder = std::string(record_.record().owner_of(kSoleRight)),
           .is_sole = is_sole(),
           .is_clear = is_clear,
-          .is_barred = is_barred(kHolderRight),
+          .is_barred = is_barred(kSoleRight),
           .is_stale = is_stale(),
           .is_held = is_active() && !lease_.is_valid(seen_.now),
           .hears_peer = hears_peer(),

@@ -65,7 +65,7 @@ class Guard {
   void follow_rights();
   RightSet settled_rights() const;
   RightSet due_rights() const;
-  bool is_turn_to_hold() const;
+  bool is_turn_to_be_sole() const;
   bool needs_win(std::string_view mirror) const;
   std::optional<Record> record_to_write() const;
 
@@ -74,7 +74,7 @@ class Guard {
   model::WitnessReport report() const;
   std::string new_token();
 
-  bool is_sole() const { return rights_.owns(kHolderRight); }
+  bool is_sole() const { return rights_.owns(kSoleRight); }
   bool may_rely_on_lease() const;
   bool needs_lease() const;
   bool is_barred(std::string_view right) const;

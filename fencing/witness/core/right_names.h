@@ -14,7 +14,7 @@ using RightSet = std::set<std::string, std::less<>>;
 using RightMap = std::map<std::string, std::string, std::less<>>;
 
 /// To serve without the peer's confirmation, and to fence the peer.
-inline constexpr std::string_view kHolderRight = "holder";
+inline constexpr std::string_view kSoleRight = "holder";
 /// The holder's right and those of all mirrors in one. Release 0.5 knows no other.
 inline constexpr std::string_view kAllRights = "all";
 

@@ -88,7 +88,7 @@ std::optional<ExitCode> MirrorAgent::promote(bool is_late) {
 }
 
 std::optional<ExitCode> MirrorAgent::stop() {
-  step(mirror::Request::kHold);
+  step(mirror::Request::kPause);
   if (!drbd_.down(side_)) return std::nullopt;
   watcher_.end();
   sent_.clear();

@@ -154,8 +154,8 @@ Result<void> ensure_watcher(const Call& call, const Device& device, Milliseconds
   if (!settings) return settings.error();
   settings->minor = device.minor;
   const Settings present = read_settings(name).value_or({});
-  // A watcher outlives an upgrade in maintenance. Its lease ends with it, so it is replaced only
-  // while its successor can get a new one, or while it has none.
+  // A watcher outlives an upgrade in maintenance. Its takeover window ends with it, so it is
+  // replaced only while its successor can get a new one, or while it has none.
   const bool is_old = present.minor && !present.finds_disk;
   const bool replaces = is_old && call.action() == "monitor" &&
                         (device.state.is_in_sync() || device.state.disk == DiskState::kDiskless);
@@ -247,7 +247,7 @@ Outcome start(const Call& call) {
 Outcome stop(const Call& call) {
   const std::string name = name_of(call);
   if (!is_mirror_name(name)) return {};
-  static_cast<void>(await_answer(name, Request::kHold, call.timeout() / 8));
+  static_cast<void>(await_answer(name, Request::kPause, call.timeout() / 8));
   const bool had_disk = find_device(call).value_or({}).state.disk > DiskState::kDiskless;
   // udev opens the device for a moment after a write.
   Result<void> done = repeat(call.timeout() / 2, [&]() -> Result<void> {

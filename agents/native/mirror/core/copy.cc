@@ -22,7 +22,7 @@ constexpr std::int64_t kEnoughPercent = 12;
 
 Decision Copy::step(const Observation& seen, const Limits& limits, Request request) {
   if (request == Request::kPromote) promoting_until_ = seen.now + kPromotionLasts;
-  if (request == Request::kHold) repairs_.hold(seen.now);
+  if (request == Request::kPause) repairs_.pause(seen.now);
   if (request == Request::kRelease) repairs_.release();
   if (request == Request::kConsent) consent(seen);
   if (request == Request::kDiscard) rollback_.discard();
@@ -66,7 +66,7 @@ void Copy::consent(const Observation& seen) {
   if (seen.witness.is_used) {
     witness_rule_.consent();
   } else {
-    lease_rule_.consent();
+    window_rule_.consent();
   }
 }
 
@@ -78,12 +78,12 @@ void Copy::observe(const Observation& seen) {
   rollback_.observe(seen, has_consent_);
   const bool is_promoted = seen.now < promoting_until_ && !is_barred_by_rollback();
   const bool wants_to_write = (drbd.is_primary || is_promoted) && !stall_.is_stalled();
-  lease_rule_.observe(seen);
+  window_rule_.observe(seen);
   if (seen.witness.is_used) {
-    lease_rule_.abstain();
+    window_rule_.abstain();
     witness_rule_.observe(seen, wants_to_write);
   } else {
-    lease_rule_.decide(seen, wants_to_write);
+    window_rule_.decide(seen, wants_to_write);
     witness_rule_ = {};
   }
   const bool is_peer_alone = seen.cluster.peer && seen.cluster.peer->is_alone;
@@ -108,19 +108,19 @@ bool Copy::has_split_brain(const Observation& seen) const {
 
 Proof Copy::proof(const Observation& seen) const {
   const bool is_only_listed = witness_rule_.is_permitted() && !seen.drbd.is_linked();
-  return is_only_listed ? Proof::kOnlyListed : lease_rule_.proof();
+  return is_only_listed ? Proof::kOnlyListed : window_rule_.proof();
 }
 
 /// Whether a proof would let this copy be promoted while it is disconnected.
 bool Copy::may_take_over(const Observation& seen) const {
   return seen.witness.is_used ? witness_rule_.may_take_over(seen) && !has_rival_
-                              : lease_rule_.has_lease();
+                              : window_rule_.is_window_open();
 }
 
 /// The copy is connected, and may be promoted.
 bool Copy::is_complete(const Observation& seen) const {
   const DrbdState& drbd = seen.drbd;
-  if (!seen.witness.is_used) return lease_rule_.is_complete(drbd);
+  if (!seen.witness.is_used) return window_rule_.is_complete(drbd);
   return drbd.is_linked() && (drbd.is_in_sync() || witness_rule_.is_permitted());
 }
 
@@ -163,7 +163,7 @@ bool Copy::wants_fencing(const Observation& seen, const Limits& limits) const {
 
 PeerMessage Copy::message_of(const Observation& seen) const {
   const DrbdState& drbd = seen.drbd;
-  PeerMessage message = lease_rule_.message();
+  PeerMessage message = window_rule_.message();
   message.is_linked = drbd.is_linked();
   message.is_primary = drbd.is_primary;
   // DRBD's flag alone must not keep a peer from serving that is known to have the newer data.
@@ -171,7 +171,7 @@ PeerMessage Copy::message_of(const Observation& seen) const {
       !drbd.is_primary && (!seen.witness.is_listed || is_barred_by_rollback());
   message.is_alone = (drbd.is_ahead() && !is_superseded) || proof(seen) != Proof::kNone;
   message.can_serve = can_serve(seen);
-  message.is_ready = lease_rule_.has_lease() && stall_.is_steady();
+  message.is_ready = window_rule_.is_window_open() && stall_.is_steady();
   message.has_split_brain = found_split_brain_ || rollback_.finding() == Rollback::kUnclear;
   message.is_intact = drbd.disk >= DiskState::kOutdated;
   message.uses_witness = seen.witness.is_used;
@@ -188,8 +188,8 @@ std::string Copy::state_of(const Observation& seen) const {
     return suspended_.elapsed() >= kShortestReportedWait ? "disconnected" : "current";
   }
   if (!drbd.is_linked()) return may_write_alone(seen) ? "current" : "disconnected";
-  if (lease_rule_.has_lease() && may_take_over(seen)) return "current";
-  // Without its lease or its place on the list, the copy could not take over yet.
+  if (window_rule_.is_window_open() && may_take_over(seen)) return "current";
+  // Without its takeover window or its place on the list, the copy could not take over yet.
   return is_complete(seen) ? "syncing 100" : "disconnected";
 }
 
@@ -203,7 +203,7 @@ model::MirrorReport Copy::report_of(const Observation& seen) {
       .has_split_brain = has_split_brain(seen),
       .is_stalled = stall_.is_stalled(),
       .verified_at = record().verified};
-  const auto limit = seen.witness.is_used ? std::nullopt : lease_rule_.wait_limit(seen.cluster);
+  const auto limit = seen.witness.is_used ? std::nullopt : window_rule_.wait_limit(seen.cluster);
   if (limit && report.writes_wait) report.wait_limit = limit->count();
   const bool is_blocked = !drbd.is_primary && !drbd.is_linked() && !can_serve(seen) &&
                           drbd.disk >= DiskState::kOutdated && !report.is_stalled &&
@@ -243,7 +243,7 @@ Answer Copy::answer_to(const Observation& seen, Request request) const {
       return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kNo;
     case Request::kDiscard:
       return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kWait;
-    case Request::kHold:
+    case Request::kPause:
       return seen.is_job_running ? Answer::kWait : Answer::kYes;
     case Request::kNone:
     case Request::kRelease:

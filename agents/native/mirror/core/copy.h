@@ -3,11 +3,11 @@
 #include <cstdint>
 #include <string>
 
-#include "agents/native/mirror/core/lease_rule.h"
 #include "agents/native/mirror/core/repairs.h"
 #include "agents/native/mirror/core/rollback.h"
 #include "agents/native/mirror/core/stall.h"
 #include "agents/native/mirror/core/verification.h"
+#include "agents/native/mirror/core/window_rule.h"
 #include "agents/native/mirror/core/witness_rule.h"
 #include "lib/model/mirror_report.h"
 
@@ -25,7 +25,7 @@ enum class Request : std::uint8_t {
   kPromote,     ///< may the copy be promoted now? The asker repeats this while it waits.
   kWriteAlone,  ///< the question of DRBD's handler
   kConsent,     ///< a person wants to go on with this copy
-  kHold,        ///< no repairs for now; the answer is yes when none is running
+  kPause,       ///< no repairs for now; the answer is yes when none is running
   kRelease,
   kConnect,  ///< may the agent connect a copy that it has just started?
   kDiscard,  ///< a person gives this copy up; the answer is yes when no rollback is left
@@ -52,7 +52,7 @@ struct Decision {
 class Copy {
  public:
   Copy(const std::string& run_id, VerifyRecord record)
-      : lease_rule_(run_id), rollback_(run_id), verification_(record) {}
+      : window_rule_(run_id), rollback_(run_id), verification_(record) {}
 
   Decision step(const Observation& seen, const Limits& limits, Request request = Request::kNone);
 
@@ -76,7 +76,7 @@ class Copy {
   Answer answer_to(const Observation& seen, Request request) const;
 
   // One of these two decides, depending on whether the cluster has a witness.
-  LeaseRule lease_rule_;
+  WindowRule window_rule_;
   WitnessRule witness_rule_;
   RollbackDetector rollback_;
   Repairs repairs_;

@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view kMessageVersion = "1";
 constexpr auto kMessageFields = std::to_array<model::WordField<PeerMessage>>({
     {.name = "token", .text = &PeerMessage::token},
-    {.name = "lease", .number = &PeerMessage::lease_seconds},
+    {.name = "lease", .number = &PeerMessage::window_seconds},
     {.name = "confirms", .text = &PeerMessage::confirms},
     {.name = "yields-to", .text = &PeerMessage::yields_to},
     {.name = "linked", .flag = &PeerMessage::is_linked},

@@ -15,11 +15,11 @@ inline constexpr std::string_view kPeerMessagePrefix = "systole-peer-";
 struct PeerMessage {
   /// Changes whenever earlier answers must stop counting.
   std::string token{};
-  std::optional<std::int64_t> lease_seconds{};  ///< the length of the lease that the sender wants
+  std::optional<std::int64_t> window_seconds{};  ///< the the takeover window that the sender wants
   /// The sender's DRBD counts the copy with this token as up to date, and the sender grants its
-  /// lease.
+  /// takeover window.
   std::string confirms{};
-  /// The sender has given up its lease in favour of the copy with this token.
+  /// The sender has given up its takeover window in favour of the copy with this token.
   std::string yields_to{};
 
   bool is_linked = false;
@@ -27,7 +27,7 @@ struct PeerMessage {
   bool asks = false;      ///< it wants to write alone
   bool is_alone = false;  ///< it may write alone, and perhaps has
   bool can_serve = false;
-  bool is_ready = false;  ///< it has a lease, and its disk has been working for a while
+  bool is_ready = false;  ///< its window is open, and its disk has been working for a while
   bool has_split_brain = false;
   bool is_intact = false;     ///< its disk could be the source of a resync
   bool has_stopped = false;   ///< DRBD is down there, and the watcher has ended

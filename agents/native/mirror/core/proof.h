@@ -10,7 +10,7 @@ enum class Proof : std::uint8_t {
   kPeerOff,
   kPeerStopped,
   kPeerYielded,
-  kLeaseExpired,
+  kWindowExpired,
   kOnlyListed,  ///< the guard has taken the other copy off the witness's list
   kConsent,     ///< a person has taken the responsibility
 };

@@ -9,7 +9,7 @@ constexpr Seconds kFirstAttach{5};
 /// DRBD's handler needs far less than this to pass a permission on.
 constexpr Seconds kHandlerTime{15};
 /// A command that has died must not stop the repairs for good.
-constexpr Seconds kLongestHold{120};
+constexpr Seconds kLongestRepairPause{120};
 
 }  // namespace
 
@@ -21,8 +21,8 @@ bool Backoff::take_turn(Milliseconds now) {
   return true;
 }
 
-void Repairs::hold(Milliseconds now) {
-  held_until_ = now + kLongestHold;
+void Repairs::pause(Milliseconds now) {
+  paused_until_ = now + kLongestRepairPause;
 }
 
 Job Repairs::repair_disk(const Observation& seen) {
@@ -55,7 +55,7 @@ Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   needlessly_suspended_.track(
       drbd.is_suspended && findings.may_write_alone && !drbd.is_ahead() && !findings.is_stalled,
       seen.now);
-  if (seen.is_job_running || findings.is_stalled || seen.now < held_until_) return Job::kNone;
+  if (seen.is_job_running || findings.is_stalled || seen.now < paused_until_) return Job::kNone;
   if ((findings.has_gone_back || findings.needs_invalidation) && drbd.disk > DiskState::kDiskless)
     return repair_rollback(seen, findings);
   if (findings.takes_over) {

@@ -51,9 +51,9 @@ class Repairs {
   Job next_job(const Observation& seen, const Findings& findings);
 
   /// A command is about to work on DRBD.
-  void hold(Milliseconds now);
-  bool is_held(Milliseconds now) const { return now < held_until_; }
-  void release() { held_until_ = {}; }
+  void pause(Milliseconds now);
+  bool is_held(Milliseconds now) const { return now < paused_until_; }
+  void release() { paused_until_ = {}; }
 
  private:
   Job repair_disk(const Observation& seen);
@@ -66,7 +66,7 @@ class Repairs {
   Backoff invalidating_{Seconds(2), Seconds(60)};
   Stopwatch diskless_;
   Stopwatch needlessly_suspended_;
-  Milliseconds held_until_{};
+  Milliseconds paused_until_{};
 };
 
 }  // namespace systole::mirror

@@ -33,7 +33,7 @@ Milliseconds time_to_fence(xml::Element cib, const fencing::Configuration& fence
   Milliseconds total = takes_turns ? fencer.schedule().begins(last_turn)
                                    : duration_property(cib, "priority-fencing-delay");
   for (const fencing::Device& device : fencer.devices) {
-    if (!fencing::may_guard(device, target)) continue;
+    if (!fencing::may_cover(device, target)) continue;
     total += std::max(fencing::power_timeout(device, fencing::Action::kReboot, timeout),
                       fencing::power_timeout(device, fencing::Action::kOff, timeout));
     if (!takes_turns) total += std::max(device.delay_base(target), device.delay_max());

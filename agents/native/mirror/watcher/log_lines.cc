@@ -13,7 +13,7 @@ std::string_view reason_of(Proof proof) {
       return "the other copy has stopped";
     case Proof::kPeerYielded:
       return "the other copy has given up its right to take over";
-    case Proof::kLeaseExpired:
+    case Proof::kWindowExpired:
       return "the other copy's right to take over has expired";
     case Proof::kOnlyListed:
       return "the witness lists no other current copy";

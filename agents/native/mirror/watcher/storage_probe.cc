@@ -68,7 +68,7 @@ struct StorageProbe::Shared {
   std::atomic<bool> is_reading = false;
   std::atomic<std::uint64_t> reads = 0;
   std::mutex mutex;
-  std::optional<FileSystemState> file_system;  ///< guarded by `mutex`
+  std::optional<FileSystemState> file_system;  ///< protected by `mutex`
 };
 
 StorageProbe::StorageProbe(std::int64_t minor)

@@ -143,7 +143,7 @@ class Watcher {
   }
 
   /// The order matters. An event must not be newer than the state, and the state not newer than the
-  /// time: a pause in between would renew the lease from a link that has long been dead.
+  /// time: a pause in between would renew the takeover window from a link that has long been dead.
   /// Nothing if DRBD does not have the device.
   base::Result<std::optional<Observation>> observe(Request request) {
     const WriteCounts counts =
@@ -176,12 +176,12 @@ class Watcher {
   Answer step(Request request = Request::kNone) {
     const auto observed = observe(request);
     warn_if_failed(observed);
-    // To the rules, a step that is left out is a pause of the watcher. It renews no lease.
+    // To the rules, a step that is left out is a pause of the watcher. It renews no window.
     if (!observed) return Answer::kWait;
     const std::optional<Observation>& seen = *observed;
     if (!seen) {
       base::log(LogLevel::kNotice, mirror_, ": the watcher ends: DRBD does not have the device");
-      // The lease must not outlive the device. The agent's monitor starts a watcher when needed.
+      // The window must not outlive the device. The agent's monitor starts a watcher when needed.
       publish({.state = "stopped"}, time_since_boot());
       loop_.stop();
       return Answer::kWait;

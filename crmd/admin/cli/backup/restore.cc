@@ -11,7 +11,7 @@
 #include "crmd/admin/machines/corosync_key.h"
 #include "crmd/admin/machines/managed_units.h"
 #include "crmd/admin/machines/new_node.h"
-#include "crmd/admin/machines/unit_guards.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/services/kind.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -293,7 +293,7 @@ class Restoration {
         machines::passive_step(
             [&] { return services::release_resources(node, configuration, runner_); }),
         machines::passive_step(
-            [&] { return machines::complete_guards(node, configuration, runner_); })};
+            [&] { return machines::complete_conditions(node, configuration, runner_); })};
     if (saved.runs_sbd)
       steps.push_back(machines::job_step("", node, {{"systemctl", "enable", "sbd"}}));
     machines::append(steps, machines::install_cluster_files(node, "", conf_, settings_));

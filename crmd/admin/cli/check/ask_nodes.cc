@@ -6,8 +6,8 @@
 #include "crmd/admin/cli/check/compare_nodes.h"
 #include "crmd/admin/machines/conf_rollout.h"
 #include "crmd/admin/machines/running_cluster.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/machines/unit_containers.h"
-#include "crmd/admin/machines/unit_guards.h"
 #include "crmd/admin/machines/watched_paths.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/needed_files.h"
@@ -40,13 +40,13 @@ base::Result<void> ask_agents(machines::Machine& node, const NodeQuestions& ques
   return {};
 }
 
-machines::UnitNames unguarded_parts(machines::UnitSurvey& survey, const std::string& name,
-                                    const machines::UnitNames& mounts) {
+machines::UnitNames parts_without_condition(machines::UnitSurvey& survey, const std::string& name,
+                                            const machines::UnitNames& mounts) {
   machines::UnitNames parts = machines::parts_pulled_in(survey, name, mounts);
   parts.insert(name);
   std::erase_if(parts, [&](const std::string& part) {
     const machines::Unit& unit = survey.show(part);
-    return unit.value("LoadState") != "loaded" || machines::has_guard(unit);
+    return unit.value("LoadState") != "loaded" || machines::has_condition(unit);
   });
   return parts;
 }
@@ -78,8 +78,8 @@ base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& quest
     if (is_cloned) report->starters.clear();
     answers.units.emplace(request.resource, *std::move(report));
     if (is_cloned || request.agent.standard != "systemd") continue;
-    answers.unguarded[request.resource] =
-        unguarded_parts(survey, ocf::unit_name(request.agent.type), mounts);
+    answers.without_condition[request.resource] =
+        parts_without_condition(survey, ocf::unit_name(request.agent.type), mounts);
   }
   return {};
 }

@@ -44,7 +44,7 @@ constexpr Rule kRules[] = {
     observed<readiness::kNetworkMissing>(Severity::kError),
     observed<readiness::kDiskNotWritable>(Severity::kError),
     observed<readiness::kDataOutside>(Severity::kError),
-    {"unit-not-guarded", Severity::kWarning, find_unguarded_units, true},
+    {"unit-not-guarded", Severity::kWarning, find_units_without_condition, true},
     {"agent-invalid", Severity::kWarning, find_invalid_agents, true},
     observed<readiness::kFileDiffers>(Severity::kWarning),
     observed<readiness::kPackageDiffers>(Severity::kWarning),

@@ -106,7 +106,7 @@ Findings find_invalid_agents(const Facts& facts);
 // unit_rules.cc
 Findings find_umbrella_units(const Facts& facts);
 Findings find_other_starters(const Facts& facts);
-Findings find_unguarded_units(const Facts& facts);
+Findings find_units_without_condition(const Facts& facts);
 Findings find_engine_autostarts(const Facts& facts);
 Findings find_boot_mounts(const Facts& facts);
 // takeover_rules.cc

@@ -42,7 +42,7 @@ struct NodeAnswers {
   std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
   std::map<std::string, machines::UnitReport> units{};  ///< by resource
   std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource
-  std::map<std::string, machines::UnitNames> unguarded{};                ///< by resource
+  std::map<std::string, machines::UnitNames> without_condition{};        ///< by resource
   std::map<std::string, std::vector<services::Autostart>> autostarts{};  ///< by resource
   std::set<std::string> container_units{};  ///< resources whose containers Docker can restart
 };

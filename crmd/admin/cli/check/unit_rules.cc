@@ -81,20 +81,20 @@ Findings find_other_starters(const Facts& facts) {
   return findings;
 }
 
-Findings find_unguarded_units(const Facts& facts) {
+Findings find_units_without_condition(const Facts& facts) {
   const policy::Status& status = facts.status;
   Findings findings;
   for (const auto& [node, answers] : facts.standby) {
     const auto host = policy::node_named(status, node);
     if (!host || status.node(*host).is_remote_kind()) continue;
-    for (const auto& [resource, units] : answers.unguarded) {
+    for (const auto& [resource, units] : answers.without_condition) {
       const auto id = policy::find_resource(status, resource);
       if (!id || units.empty()) continue;
       const std::string service(status.resource(policy::top_of(status, *id)).id);
       merge_finding({.subject = service,
-                     .problem = base::cat(*units.begin(), " has no guard on ", node, "."),
+                     .problem = base::cat(*units.begin(), " has no start condition on ", node, "."),
                      .consequence = "A 'systemctl restart' on a standby runs the service twice.",
-                     .fix = "Add the guard. This restarts nothing.",
+                     .fix = "Add the start condition. This restarts nothing.",
                      .commands = {"systole service guard " + base::shell_quote(service)}},
                     findings);
     }

@@ -12,8 +12,8 @@
 #include "crmd/admin/fences/race.h"
 #include "crmd/admin/machines/new_node.h"
 #include "crmd/admin/machines/sbd.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/machines/timeouts.h"
-#include "crmd/admin/machines/unit_guards.h"
 #include "crmd/admin/services/cluster_files.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/facts/fence_routes.h"
@@ -134,7 +134,8 @@ Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Ru
   const auto differing = services::files_to_write(newcomer, *files);
   auto done = differing ? services::write_files(newcomer, *differing, runner) : differing.error();
   if (done)
-    done = machines::complete_guards(newcomer, cib->root().first_child("configuration"), runner);
+    done =
+        machines::complete_conditions(newcomer, cib->root().first_child("configuration"), runner);
   return done ? services::release_resources(newcomer, cib->root().first_child("configuration"),
                                             runner)
               : done;

@@ -45,14 +45,14 @@ class Conversion {
       }
       return base::Result<void>();
     };
-    const auto guard = [&](const change::Preview& preview) {
+    const auto start_guardian = [&](const change::Preview& preview) {
       runner_.note_change();
       return guardian_.start(application_, preview, clone_);
     };
     return application_.run(
         {.request = change::set_temporary(application_.timeout(), clone_, {{.is_ban = true}}),
          .review = review,
-         .prepare = guard,
+         .prepare = start_guardian,
          .must_settle = true});
   }
 

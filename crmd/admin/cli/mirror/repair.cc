@@ -127,8 +127,8 @@ class Repair {
   }
 
   base::Result<void> replace() {
-    const mirrors::RepairHold own(target_, name_);
-    std::optional<mirrors::RepairHold> other;
+    const mirrors::RepairPause own(target_, name_);
+    std::optional<mirrors::RepairPause> other;
     if (has_source_) other.emplace(*keeper_, name_);
     return runner_.run(
         {{.description = way_ == Way::kTakeBack
@@ -184,8 +184,8 @@ class Repair {
   base::Result<void> resync_target() {
     // If one copy has gone back in time, the agent prepares a full resync. Release 0.5 says no.
     static_cast<void>(mirrors::ask_agent(target_, name_, "discard"));
-    const mirrors::RepairHold own(target_, name_);
-    const mirrors::RepairHold other(*keeper_, name_);
+    const mirrors::RepairPause own(target_, name_);
+    const mirrors::RepairPause other(*keeper_, name_);
     // Without a primary, a new connection would not begin a resync.
     if (has_differences() &&
         mirrors::read_drbd_state(*keeper_, name_).value_or({}).role != "Primary") {
@@ -363,12 +363,14 @@ base::Result<int> run_discard(change::Application& application, machines::Runner
     return base::Result<void>();
   };
   change::Guardian guardian;
-  const auto guard = [&](const change::Preview& preview) {
+  const auto start_guardian = [&](const change::Preview& preview) {
     runner.note_change();
     return guardian.start(application, preview, clone);
   };
-  const auto moved = application.run(
-      {.request = {.edit = edit}, .review = review, .prepare = guard, .must_settle = true});
+  const auto moved = application.run({.request = {.edit = edit},
+                                      .review = review,
+                                      .prepare = start_guardian,
+                                      .must_settle = true});
   if (!moved) return moved.error();
   if (!*moved && application.verdict() != change::Verdict::kDiffers) {
     return application.finish();

@@ -1,6 +1,6 @@
 #include "crmd/admin/cli/service/actions.h"
 
-#include "crmd/admin/machines/unit_guards.h"
+#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/services/description.h"
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/service_change.h"
@@ -113,12 +113,12 @@ base::Result<int> remove_service(cli::Call& call, change::Application& applicati
   const auto erased = application.run({.request = {.edit = erase}, .review = review});
   if (!erased) return erased.error();
   services::EditReview nodes(call, application.source(), services::Reach::kWherePossible);
-  services::remove_unused_guards(application.source(), before, nodes);
+  services::remove_unused_conditions(application.source(), before, nodes);
   return application.finish();
 }
 
-base::Result<int> guard_service(cli::Call& call, change::Application& application,
-                                const std::string& name) {
+base::Result<int> add_start_conditions(cli::Call& call, change::Application& application,
+                                       const std::string& name) {
   if (!application.source().is_local())
     return {base::Errc::kUsage, "'guard' works only on a node of the cluster"};
   services::EditReview edit(call, application.source(), services::Reach::kAllNodes);
@@ -127,21 +127,20 @@ base::Result<int> guard_service(cli::Call& call, change::Application& applicatio
     const xml::Element configuration = preview.configuration.root();
     const auto service = change::find_resource(configuration, name);
     if (!service) return service.error();
-    machines::UnitNames units = machines::guardable_units(*service);
-    std::erase_if(units, [all = machines::guardable_units(configuration)](const std::string& unit) {
-      return !all.contains(unit);
-    });
+    machines::UnitNames units = machines::conditionable_units(*service);
+    std::erase_if(units, [all = machines::conditionable_units(configuration)](
+                             const std::string& unit) { return !all.contains(unit); });
     if (units.empty())
       return {base::Errc::kUsage,
               base::cat(name, " has no resource of the class systemd outside of a clone")};
     edit.nodes().leave_out_voters(configuration);
     edit.nodes().ask([&](machines::Machine& node) -> base::Result<void> {
-      const auto missing = machines::missing_guards(node, configuration, units);
+      const auto missing = machines::missing_conditions(node, configuration, units);
       if (!missing) return missing.error();
-      for (const auto& guard : *missing)
-        preview.warnings.push_back(base::cat(guard.first, " will start on ", node.name(),
+      for (const auto& condition : *missing)
+        preview.warnings.push_back(base::cat(condition.first, " will start on ", node.name(),
                                              " only while the cluster runs ", name, " there."));
-      machines::append(edit.work().preparations, machines::guard_steps(node, *missing, {}));
+      machines::append(edit.work().preparations, machines::condition_steps(node, *missing, {}));
       return {};
     });
     found.has_work = !edit.nodes().unreachable().empty();

@@ -22,8 +22,8 @@ base::Result<int> change_service(cli::Call& call, change::Application& applicati
                                  const std::string& name);
 base::Result<int> remove_service(cli::Call& call, change::Application& application,
                                  const std::string& name);
-base::Result<int> guard_service(cli::Call& call, change::Application& application,
-                                const std::string& name);
+base::Result<int> add_start_conditions(cli::Call& call, change::Application& application,
+                                       const std::string& name);
 
 /// An empty name stands for all services.
 base::Result<int> show_services(cli::Call& call, const std::string& name);

@@ -72,13 +72,14 @@ constexpr std::string_view kRemoveHelp =
     "\n"
     "The exit status and the JSON are those of 'systole apply'.";
 
-constexpr std::string_view kGuardHelp =
-    "A unit with a guard starts only where the cluster runs it, or in maintenance. This action "
+constexpr std::string_view kConditionHelp =
+    "A unit with a start condition starts only where the cluster runs it, or in maintenance. This "
+    "action "
     "adds\n"
-    "the guards to a service that lacks them, without a restart.\n"
+    "the start conditions to a service that lacks them, without a restart.\n"
     "\n"
     "Example:\n"
-    "  Guard a service that was configured with crmsh:\n"
+    "  Add them to a service that was configured with crmsh:\n"
     "    systole service guard web\n"
     "\n"
     "The exit status and the JSON are those of 'systole apply'.";
@@ -154,7 +155,7 @@ base::Result<int> run_service(cli::Call& call) {
   auto application = change::Application::open(call);
   if (!application) return application.error();
   if (action == "remove") return remove_service(call, *application, arguments[1]);
-  if (action == "guard") return guard_service(call, *application, arguments[1]);
+  if (action == "guard") return add_start_conditions(call, *application, arguments[1]);
   return (action == "add" ? add_service : change_service)(call, *application, arguments[1]);
 }
 
@@ -182,7 +183,7 @@ cli::Command command() {
            {facts::kFile, facts::kLive},
            kShowHelp},
           {"guard", "keep the units of a service from starting on a standby", "NAME",
-           options_of("guard"), kGuardHelp},
+           options_of("guard"), kConditionHelp},
           {"remove", "stop a service and delete it", "NAME", options_of("remove"), kRemoveHelp}}};
 }
 

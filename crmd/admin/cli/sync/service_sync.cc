@@ -113,13 +113,13 @@ class ServiceSync {
     if (!own) return own.error();
     // A folder is copied without its contents, but anything else can take a folder's place.
     const bool is_folder = !own->empty() && own->front().kind == machines::FileInfo::Kind::kFolder;
-    const auto holds_data = [&](const std::string& mount) {
+    const auto has_data = [&](const std::string& mount) {
       return machines::lies_in(path, mount) || (!is_folder && machines::lies_in(mount, path));
     };
     Result<void> safe =
         call_.has(change::kForce) || is_folder ? Result<void>() : services::check_shareable(path);
     if (path != observer::normal_path(path) || machines::is_witness_path(path) ||
-        std::ranges::any_of(nodes_.cluster.mounts, holds_data))
+        std::ranges::any_of(nodes_.cluster.mounts, has_data))
       safe = {Errc::kUnsafe, cat(path, " differs, but cannot be copied safely")};
     if (safe) return copies_.add_entry(node, path);
     runner_.say(cat(node.name(), ": ", safe.error().message, "."));

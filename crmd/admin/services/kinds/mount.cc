@@ -25,7 +25,7 @@ void plan_remount(machines::Machine& node, const Member& mount, Work& work) {
   work.restorations.push_back(machines::closing_take_back([&node, is_mounted, again] {
     return node.execute(is_mounted) ? base::Result<void>() : node.execute(again);
   }));
-  work.restorations.back().guards_earlier_steps = true;
+  work.restorations.back().protects_earlier_steps = true;
 }
 
 class MountKind final : public Kind {

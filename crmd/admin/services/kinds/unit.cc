@@ -140,7 +140,8 @@ class UnitKind final : public Kind {
   std::string_view help() const override {
     return "--unit stops and disables the unit on all nodes, with its sockets and timers. The unit "
            "also\n"
-           "gets a guard, so that it starts only where the cluster runs it, or in maintenance.\n";
+           "gets a start condition, so that it starts only where the cluster runs it, or in "
+           "maintenance.\n";
   }
   bool runs(const ocf::AgentName& agent) const override {
     return ocf::resolved_standard(agent) == "systemd";

@@ -125,7 +125,7 @@ struct Guards : testing::Test {
 
   void set_witness(bool works) { a.reaches_witness = b.reaches_witness = works; }
   std::string owners() const { return list_text(record.record.owners); }
-  std::string_view holder() const { return record.record.owner_of(kHolderRight); }
+  std::string_view holder() const { return record.record.owner_of(kSoleRight); }
 
   GuardedNode a{"a", "b"};
   GuardedNode b{"b", "a"};

@@ -7,7 +7,7 @@
 
 namespace systole::mirror {
 
-inline constexpr int kLease = 98;
+inline constexpr int kWindow = 98;
 
 /// A core with its inputs, which a test changes as DRBD and the cluster would.
 struct Side {
@@ -42,7 +42,7 @@ struct Side {
                                .has_quorum = true,
                                .is_in_maintenance = false,
                                .fencing = Fencing::kStopsNode,
-                               .fencing_time = Seconds(kLease),
+                               .fencing_time = Seconds(kWindow),
                                .is_peer_all_current = true}};
   Limits limits{Seconds(40), 30};
   Decision last;

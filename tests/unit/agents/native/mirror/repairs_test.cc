@@ -28,7 +28,7 @@ TEST_F(Repairing, DoesNothing_InMaintenanceOrWhileHeld) {
   primary.seen.drbd.link = Link::kStandAlone;
   standby.seen.drbd.disk = DiskState::kDiskless;
   standby.seen.cluster.is_in_maintenance = true;
-  primary.step(Request::kHold);
+  primary.step(Request::kPause);
   pass(100);
   EXPECT_TRUE(primary.jobs.empty());
   EXPECT_TRUE(standby.jobs.empty());

@@ -6,7 +6,7 @@
 #include <cstdlib>
 
 #include "lib/base/strings.h"
-#include "lib/model/unit_guard.h"
+#include "lib/model/start_condition.h"
 #include "lib/process/file.h"
 
 namespace systole::crmd::apply_command {
@@ -130,7 +130,7 @@ void FaultFixture::try_fault(const std::string& line, Fault fault, const Facts& 
   Facts end = expected.goal_of(world_);
   std::erase_if(end, [&](const auto& fact) {
     return expected.may_leave_guards && !goal.contains(fact.first) &&
-           (fact.first + fact.second).find(model::kGuardDropIn) != std::string::npos;
+           (fact.first + fact.second).find(model::kConditionDropIn) != std::string::npos;
   });
   EXPECT_EQ(differences(end, goal), "") << "in the end";
 }

@@ -41,8 +41,8 @@ TEST_F(WritingAlone, ExcludesATakeover_AtEachSecondOfASplit) {
   for (int second = 4; second < 300; ++second) {
     pass(1);
     Side winner = standby;
-    EXPECT_EQ(takes_over(winner), second <= kLease + 3) << second;
-    EXPECT_EQ(primary.may_write_alone(), second > kLease + 10) << second;
+    EXPECT_EQ(takes_over(winner), second <= kWindow + 3) << second;
+    EXPECT_EQ(primary.may_write_alone(), second > kWindow + 10) << second;
   }
   EXPECT_FALSE(standby.last.can_serve);
   EXPECT_TRUE(standby.last.report.needs_consent);
@@ -81,11 +81,11 @@ TEST_F(WritingAlone, HasNoTimeLimit_IfThisNodeMayCountAsFenced) {
   }
 }
 
-TEST_F(WritingAlone, KeepsTheLease_IfOneSideChangesTheFencingTime) {
+TEST_F(WritingAlone, KeepsTheWindow_IfOneSideChangesTheFencingTime) {
   split();
   primary.seen.cluster.fencing_time = Seconds(30);
   standby.seen.cluster.fencing_time = Seconds(300);
-  pass(kLease + 5);
+  pass(kWindow + 5);
   EXPECT_FALSE(primary.may_write_alone());
   EXPECT_FALSE(takes_over(standby));
 }
@@ -108,7 +108,7 @@ TEST_F(WritingAlone, IgnoresAYield_OfAnEarlierDisconnection) {
   EXPECT_FALSE(primary.may_write_alone());
 }
 
-TEST_F(WritingAlone, GivesNoLease_BeforeThePrimaryHasSeenTheEndOfTheResync) {
+TEST_F(WritingAlone, GivesNoWindow_BeforeThePrimaryHasSeenTheEndOfTheResync) {
   standby.seen.events.was_degraded = true;
   primary.seen.drbd.peer_disk = DiskState::kInconsistent;
   pass(5);

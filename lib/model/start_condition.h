@@ -6,14 +6,15 @@
 
 #include "lib/base/strings.h"
 
-/// The files with which the commands, the executor and the controller guard the units of systemd
-/// (decision 0058). A guarded unit starts only while one of its permits exists. A permit is an
-/// empty file, so it needs no free space. The numbers in the names are the versions of the formats.
+/// The files with which the commands, the executor and the controller keep the units of systemd
+/// from starting on a standby (decision 0058). A unit with a start condition starts only while one
+/// of its permits exists. A permit is an empty file, so it needs no free space. The numbers in the
+/// names are the versions of the formats.
 namespace systole::model {
 
 inline constexpr std::string_view kAdministratorsUnits = "/etc/systemd/system";
 /// The permanent drop-in with the condition. It sorts before the next one, which overrides it.
-inline constexpr std::string_view kGuardDropIn = "40-systole-guard-1.conf";
+inline constexpr std::string_view kConditionDropIn = "40-systole-guard-1.conf";
 /// The drop-in that every release writes below /run before a start. It counts as a permit.
 inline constexpr std::string_view kStartDropIn = "50-pacemaker.conf";
 
@@ -23,7 +24,8 @@ inline constexpr std::string_view kClaimPermits = "/run";
 inline constexpr std::string_view kSparePermits = "/dev";
 /// The controller's permits for units in maintenance.
 inline constexpr std::string_view kMaintenancePermits = "/run/crm";
-/// The controller's permits for guarded units that serve no resource. They outlast a reboot.
+/// The controller's permits for units whose start condition serves no resource. They outlast a
+/// reboot.
 inline constexpr std::string_view kLastingPermits = "/var/lib/pacemaker";
 
 inline constexpr std::string_view kPermitPrefix = "systole-permit-1.";
@@ -32,11 +34,11 @@ inline std::string permit_path(std::string_view folder, std::string_view unit) {
   return base::cat(folder, "/", kPermitPrefix, unit);
 }
 
-/// A guard's line with the units of the resources that it serves.
+/// The drop-in's line with the units of the resources that it serves.
 inline constexpr std::string_view kOwnersLine = "# Resources: ";
 
 /// The result refers to `text`.
-inline std::vector<std::string_view> guard_owners(std::string_view text) {
+inline std::vector<std::string_view> condition_owners(std::string_view text) {
   const std::size_t line = text.find(kOwnersLine);
   if (line == std::string_view::npos) return {};
   text.remove_prefix(line + kOwnersLine.size());
