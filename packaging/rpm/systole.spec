@@ -15,7 +15,7 @@
 %global completiondir %{_datadir}/bash-completion/completions
 
 Name:           systole
-Version:        0.5.0
+Version:        0.6.0
 Release:        1%{?dist}
 Summary:        High-availability cluster resource manager
 License:        GPL-2.0-or-later
@@ -292,6 +292,9 @@ fi
 %attr(0770,hacluster,haclient) %{_localstatedir}/log/pacemaker
 
 %changelog
+* Mon Jan 04 2027 Systole maintainers <maintainers@systole.invalid> - 0.6.0-1
+- Update to release 0.6.
+
 * Sat Jan 02 2027 Systole maintainers <maintainers@systole.invalid> - 0.5.0-1
 - Update to release 0.5.
 
