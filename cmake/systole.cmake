@@ -49,7 +49,7 @@ endif()
 # Where the preset asks for it, the files of a folder are compiled together: headers are parsed and
 # templates instantiated once for all, in well under half the time. Names in unnamed namespaces must
 # therefore differ within a folder.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 8)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
 if(CMAKE_UNITY_BUILD)
   # The compiler takes every file but the one it was called with for a header.
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
@@ -232,8 +232,6 @@ function(systole_test_program name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   # Tests are compiled often and run once: with sanitizers this halves the time they take to build.
   target_compile_options(${name} PRIVATE -O0)
-  # Without optimization, the headers take a larger share of the time.
-  set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
   systole_use_headers(${name} test_headers)
   systole_build_for_tests(${name})
 endfunction()

@@ -40,7 +40,6 @@ systole_library(crmd_observer
     observer.cc
   DEPS crmd_observer_request crmd_admin_machines_unit fencing_configuration lib_client lib_cluster lib_mounts lib_remote
 )
-set_target_properties(crmd_observer_core crmd_observer PROPERTIES UNITY_BUILD_BATCH_SIZE 9)
 
 systole_executable(crmd_observer_main OUTPUT systole-observer
   SOURCES main.cc

@@ -29,10 +29,6 @@ constexpr milliseconds kKillTime{2000};
 /// the way to it; in a large cluster the next device would wait for long otherwise.
 constexpr std::uint32_t kTimeoutsMax = 2;
 
-bool owned_here(const State& state, const Operation& operation) {
-  return operation.owner() == state.self.number;
-}
-
 bool at_first_attempt(const Operation& operation) {
   return operation.cursor.route == 0 && operation.cursor.step == 0 && !operation.failed_before;
 }

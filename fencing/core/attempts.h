@@ -59,4 +59,8 @@ Operation* find_operation(State& state, const std::string& id);
 /// The target's number, zero when it is unknown.
 NodeNumber target_number(const State& state, const Operation& operation);
 
+inline bool owned_here(const State& state, const Operation& operation) {
+  return operation.owner() == state.self.number;
+}
+
 }  // namespace systole::fencing

@@ -151,10 +151,6 @@ void choose_if_ready(Context& context, Operation& operation) {
   }
 }
 
-bool owned_here(const State& state, const Operation& operation) {
-  return operation.owner() == state.self.number;
-}
-
 /// A node that is to go need not be let in first: what hangs there would only hold it up.
 void end_unfencings(Context& context, const HistoryEntry& wanted) {
   if (wanted.action == Action::kOn) return;

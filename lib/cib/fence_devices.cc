@@ -10,9 +10,9 @@
 namespace systole::cib {
 namespace {
 
-using Ids = std::set<std::string_view>;
+using TemplateIds = std::set<std::string_view>;
 
-void append_devices(xml::Element parent, const Ids& templates, std::string& out) {
+void append_devices(xml::Element parent, const TemplateIds& templates, std::string& out) {
   for (const xml::Element child : parent.children()) {
     if (child.is("group") || child.is("clone")) append_devices(child, templates, out);
     const std::string_view from = child.attribute_or("template", "");
@@ -30,7 +30,7 @@ std::string fence_devices_digest(xml::Element root) {
       configuration ? configuration.first_child("resources") : configuration;
   std::string text;
   if (resources) {
-    Ids templates;
+    TemplateIds templates;
     for (const xml::Element each : resources.children("template")) {
       if (each.attribute("class") == "stonith") templates.insert(each.id());
     }

@@ -15,7 +15,7 @@ using base::Errc;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr milliseconds kRetryDelay{200};
+constexpr milliseconds kFencerRetryDelay{200};
 constexpr milliseconds kFencerConnectTimeout{500};
 /// How much longer than the fencer itself we wait for its answer.
 constexpr seconds kAnswerGrace{10};
@@ -32,7 +32,7 @@ void FencerClient::start() {
 }
 
 void FencerClient::retry() {
-  retry_timer_ = loop_.call_after(kRetryDelay, [this] { connect(); });
+  retry_timer_ = loop_.call_after(kFencerRetryDelay, [this] { connect(); });
 }
 
 void FencerClient::connect() {

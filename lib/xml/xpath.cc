@@ -20,7 +20,7 @@ namespace {
 using base::Errc;
 using base::Error;
 
-struct FreeContext {
+struct FreeXPathContext {
   void operator()(xmlXPathContext* context) const { xmlXPathFreeContext(context); }
 };
 struct FreeCompiled {
@@ -199,7 +199,7 @@ class Engine {
   }
 
   using Compiled = std::unique_ptr<xmlXPathCompExpr, FreeCompiled>;
-  std::unique_ptr<xmlXPathContext, FreeContext> context_;
+  std::unique_ptr<xmlXPathContext, FreeXPathContext> context_;
   std::unordered_map<std::string, Compiled> compiled_;
   std::string problem_;
 };

@@ -7,7 +7,7 @@
 namespace systole::policy::render {
 namespace {
 
-std::string padded(std::string_view text, std::size_t width) {
+std::string padded_label(std::string_view text, std::size_t width) {
   std::string out(text);
   if (out.size() < width) out.append(width - out.size(), ' ');
   return out;
@@ -41,9 +41,9 @@ std::vector<std::string> summary_text(const std::vector<SummaryLine>& summary) {
       texts.push_back(base::cat(line.verb, " ", line.subject, " '", line.reason, "'"));
       continue;
     }
-    texts.push_back(base::cat(padded(line.verb, 8), "   ", padded(line.subject, subject_width),
-                              "   ( ", right_aligned(line.details, details_width), " )",
-                              cause_text(line)));
+    texts.push_back(base::cat(padded_label(line.verb, 8), "   ",
+                              padded(line.subject, subject_width), "   ( ",
+                              right_aligned(line.details, details_width), " )", cause_text(line)));
   }
   return texts;
 }

@@ -23,7 +23,7 @@ std::chrono::seconds timeout_of(const Operation& operation) {
   return std::chrono::ceil<std::chrono::seconds>(operation.timeout);
 }
 
-AgentResult succeeded() {
+AgentResult device_succeeded() {
   return {.code = ExitCode::kOk, .status = ExecutionStatus::kDone};
 }
 
@@ -46,7 +46,7 @@ AgentResult fence_device_result(const std::string& action,
                                        : ExecutionStatus::kError;
     return refused(ExitCode::kGenericError, status, answer.error().message);
   }
-  if (answer->ok()) return succeeded();
+  if (answer->ok()) return device_succeeded();
   const ExecutionStatus status =
       model::execution_status(answer->status).value_or(ExecutionStatus::kError);
   if (status == ExecutionStatus::kNoFenceDevice && action == "monitor") {
@@ -151,7 +151,7 @@ void FencerDevices::monitor_device(const Operation& operation, Done done) {
 void FencerDevices::stop_device(const std::string& id, Done done) {
   started_.erase(id);
   fencer_.remove_device(
-      id, [done = std::move(done)](const base::Result<FencerResult>&) { done(succeeded()); });
+      id, [done = std::move(done)](const base::Result<FencerResult>&) { done(device_succeeded()); });
 }
 
 void FencerDevices::register_again() {

@@ -47,7 +47,7 @@ constexpr std::array kQueries = {
            "Show why resources do not run, of a --resource or on a --node if\ngiven"},
 };
 
-constexpr std::array kCommands = {
+constexpr std::array kCommandOptions = {
     Option{
         kValidate, "validate", 0, Argument::kOptional, "LEVEL",
         "Check a configuration with the agent's validate-all action: that of\na resource (-r), "
@@ -169,7 +169,7 @@ constexpr std::array kApplication = {
 
 constexpr std::array kGroups = {
     cli::OptionGroup{"queries", "Queries:", "Show query help", kQueries},
-    cli::OptionGroup{"commands", "Commands:", "Show command help", kCommands},
+    cli::OptionGroup{"commands", "Commands:", "Show command help", kCommandOptions},
     cli::OptionGroup{"locations", "Locations:", "Show location help", kLocations},
     cli::OptionGroup{"advanced", "Advanced:", "Show advanced option help", kAdvanced},
     cli::OptionGroup{"additional", "Additional Options:", "Show additional options", kAdditional},
