@@ -1,4 +1,8 @@
-// Places all resources, and then makes the attempts of the retry policy (decision 0050).
+// Places all resources under the retry policy, and makes its attempts (decision 0050).
+//
+// A service that keeps failing comes and goes, and so do its load and its optional colocations. One
+// rule keeps that from the others: a working resource moves only if it would also move without the
+// failing services, or if another resource would otherwise have no node.
 
 #include <algorithm>
 #include <utility>
@@ -19,18 +23,16 @@ class Attempts {
   Placement run() && {
     const std::vector<RscId> homeless = bans_.homeless(placement_);
     std::set<RscId> broken(homeless.begin(), homeless.end());
-    movable_ = broken.empty() ? broken : with_idle_supports(status_, placement_, broken);
+    movable_ = with_supports(broken);
     for (const FailureBans::Ban& ban : bans_.on_trial()) broken.insert(ban.resource);
     for (const FailureBans::Ban& ban : bans_.list()) {
       if (has_just_failed_here(ban.resource)) broken.insert(ban.resource);
     }
     const std::set<RscId> banned = banned_services();
-    if (!broken.empty() || !banned.empty()) pin_ties(movable_, pins_, placement_);
-    cancel_wishes(banned);
+    if (broken.empty() && banned.empty()) return std::move(placement_);
+    std::set<RscId> retried = with_supports(broken);
+    if (!leaving(placement_).empty()) adopt(bans_, place_without(broken, retried, banned));
     if (broken.empty()) return std::move(placement_);
-    std::set<RscId> retried = with_idle_supports(status_, placement_, broken);
-    cancel_influence(broken, retried);
-    cancel_influence_of_dependents(broken, retried);
     for (auto due = bans_.due_attempts(placement_); !due.empty();
          due = bans_.due_attempts(placement_)) {
       if (due.size() > 1 && try_attempts(due)) continue;
@@ -47,6 +49,10 @@ class Attempts {
                        const std::set<RscId>& muted = {}) const {
     if (watch_ != nullptr) ++watch_->placements;
     return Placer(status_, watch_).run(bans, pins, muted);
+  }
+
+  std::set<RscId> with_supports(const std::set<RscId>& broken) const {
+    return broken.empty() ? broken : with_idle_supports(status_, placement_, broken);
   }
 
   /// The top-level resources with the retry policy that a failure keeps off some node.
@@ -71,122 +77,93 @@ class Attempts {
     return time && status_.snapshot->now < *time + (turns + 1) * kLongestRetryPauseSeconds;
   }
 
-  /// The working primitives outside of `ignored` that `placement` interrupts.
-  std::vector<RscId> leaving(const Placement& placement, const std::set<RscId>& ignored) const {
+  /// The working primitives that `placement` interrupts, except for the movable ones.
+  std::vector<RscId> leaving(const Placement& placement) const {
     std::vector<RscId> ids;
     for (std::uint32_t i = 0; i < status_.resources.size(); ++i) {
       const RscId id(i);
-      if (works(status_, id) && !stays(status_, placement, id) && !ignored.contains(id))
+      if (works(status_, id) && !stays(status_, placement, id) && !movable_.contains(id))
         ids.push_back(id);
     }
     return ids;
   }
 
-  /// Places again until each working resource either stays, or goes where `reference` has it.
-  void pin_to(const Placement& reference, const std::set<RscId>& ignored, const FailureBans& bans,
-              Pins& pins, Placement& placement) const {
+  /// Places again, until `pin` gives no more of the leaving resources a node.
+  template <typename Pin>
+  Placement place_pinned(const FailureBans& bans, Pins& pins, const std::set<RscId>& muted,
+                         const Pin& pin) const {
     for (;;) {
+      Placement placement = place_with(bans, pins, muted);
       const std::size_t count = pins.size();
-      for (const RscId id : leaving(placement, ignored)) {
-        const std::optional<NodeId> node = reference.resource(id).node;
-        if (node && (node != placement.resource(id).node || stays(status_, reference, id)))
-          pins.emplace(id, node);
+      for (const RscId id : leaving(placement)) {
+        if (const std::optional<NodeId> node = pin(placement, id)) pins.emplace(id, node);
       }
-      if (pins.size() == count) return;
-      placement = place_with(bans, pins);
+      if (pins.size() == count) return placement;
     }
   }
 
-  /// Between equal scores, the number of resources on each node decides, which each attempt
-  /// changes. This places again until no working resource moves for that reason.
-  void pin_ties(const std::set<RscId>& ignored, Pins& pins, Placement& placement,
-                const std::set<RscId>& muted = {}) const {
-    for (;;) {
-      const std::size_t count = pins.size();
-      for (const RscId id : leaving(placement, ignored)) {
-        const Resource& resource = status_.resource(id);
-        const NodeId here = resource.active_on.front();
-        const std::optional<NodeId> there = placement.resource(id).node;
-        if (!there || resource.is_fence_device() || clone_of(status_, id)) continue;
-        const TableCell& cell = placement.tables.at(id, here);
-        if (cell.present && placement.node(here).available() &&
-            cell.score == placement.tables.at(id, *there).score)
-          pins.emplace(id, here);
-      }
-      if (pins.size() == count) return;
-      placement = place_with(bans_, pins, muted);
-    }
+  /// The resource's present node, if it has the same score as the one that `placement` gives it.
+  std::optional<NodeId> equal_present_node(const Placement& placement, RscId id) const {
+    const Resource& resource = status_.resource(id);
+    const NodeId here = resource.active_on.front();
+    const std::optional<NodeId> there = placement.resource(id).node;
+    if (!there || resource.is_fence_device() || clone_of(status_, id)) return std::nullopt;
+    const TableCell& cell = placement.tables.at(id, here);
+    if (!cell.present || !placement.node(here).available()) return std::nullopt;
+    return cell.score == placement.tables.at(id, *there).score ? std::optional(here) : std::nullopt;
   }
 
-  /// A broken service comes and goes, and so do its load and its wishes. A working resource
-  /// therefore moves only if it would also do so without that service.
-  void cancel_influence(const std::set<RscId>& broken, const std::set<RscId>& retried) {
-    if (leaving(placement_, retried).empty()) return;
-    Pins absent;
+  /// The placement without the failing services. The `broken` primitives get no node, and neither
+  /// does what comes and goes with them. The `banned` services lose their optional colocations.
+  /// Equal scores move nothing, because the failures have changed the number of resources on each
+  /// node.
+  Placement place_without(std::set<RscId> broken, const std::set<RscId>& retried,
+                          const std::set<RscId>& banned) const {
+    broken.merge(ordered_after(status_, broken));
+    Pins pins;
+    for (const RscId id : broken) pins.emplace(id, std::nullopt);
     for (const RscId id : retried) {
-      if (broken.contains(id) || !clone_of(status_, id)) absent.emplace(id, std::nullopt);
+      if (!clone_of(status_, id)) pins.emplace(id, std::nullopt);
     }
-    Placement reference = place_with(bans_, absent);
-    pin_ties(retried, absent, reference);
-    follow(reference, retried);
+    return place_pinned(bans_, pins, banned, [this](const Placement& placement, RscId id) {
+      return equal_present_node(placement, id);
+    });
   }
 
-  /// What is ordered after a broken service comes and goes with it, although it always has a node.
-  void cancel_influence_of_dependents(std::set<RscId> broken, std::set<RscId> retried) {
-    if (leaving(placement_, retried).empty()) return;
-    const std::set<RscId> dependents = ordered_after(status_, broken);
-    if (dependents.empty()) return;
-    broken.insert(dependents.begin(), dependents.end());
-    retried.insert(dependents.begin(), dependents.end());
-    cancel_influence(broken, retried);
-  }
-
-  /// A service that failures have driven off a node neither pulls nor pushes a working resource
-  /// through an optional colocation.
-  void cancel_wishes(const std::set<RscId>& banned) {
-    const auto is_wish = [&](const Colocation& each) {
-      return !each.mandatory() && banned.contains(top_of(status_, each.dependent, true));
-    };
-    if (banned.empty() || std::ranges::none_of(placement_.colocations, is_wish) ||
-        leaving(placement_, movable_).empty()) {
-      return;
-    }
-    Pins pins = pins_;
-    Placement reference = place_with(bans_, pins, banned);
-    pin_ties(movable_, pins, reference, banned);
-    follow(reference, movable_);
-  }
-
-  /// Holds the working resources to `reference`, unless that leaves another one without a node.
-  void follow(const Placement& reference, const std::set<RscId>& ignored) {
-    Pins pins = pins_;
-    Placement held = place_with(bans_, pins);
-    pin_to(reference, ignored, bans_, pins, held);
-    for (std::size_t i = 0; i < held.resources.size(); ++i) {
-      // The moves are needed, as when a dependent must leave its node.
-      if (placement_.resources[i].node && !held.resources[i].node &&
-          status_.resources[i].is_primitive() &&
-          !movable_.contains(RscId(static_cast<std::uint32_t>(i)))) {
-        return;
+  /// Whether `next` interrupts a resource that stays in `reference`, or takes a resource's node.
+  bool harms(const Placement& next, const Placement& reference) const {
+    const auto is_movable = [&](RscId id) { return movable_.contains(id); };
+    if (!std::ranges::all_of(interrupted(status_, reference, next), is_movable)) return true;
+    for (std::uint32_t i = 0; i < next.resources.size(); ++i) {
+      const RscId id(i);
+      if (status_.resource(id).is_primitive() && !is_movable(id) && placement_.resource(id).node &&
+          !next.resource(id).node) {
+        return true;
       }
     }
-    pins_ = std::move(pins);
-    placement_ = std::move(held);
+    return false;
   }
 
-  /// Changes nothing, and returns false, if the attempts would interrupt a resource that works.
+  /// Places with `bans`, so that each working resource stays or goes where `reference` has it.
+  /// Changes nothing, and returns false, if that harms another resource.
+  bool adopt(const FailureBans& bans, const Placement& reference) {
+    Pins pins = pins_;
+    Placement next = place_pinned(bans, pins, {}, [&](const Placement& placement, RscId id) {
+      const std::optional<NodeId> node = reference.resource(id).node;
+      const bool differs = node != placement.resource(id).node || stays(status_, reference, id);
+      return differs ? node : std::nullopt;
+    });
+    if (harms(next, reference)) return false;
+    bans_ = bans;
+    pins_ = std::move(pins);
+    placement_ = std::move(next);
+    return true;
+  }
+
   bool try_attempts(const std::vector<FailureBans::Attempt>& attempts) {
     FailureBans bans = bans_;
     for (const FailureBans::Attempt& attempt : attempts) bans.lift(attempt);
-    Pins pins = pins_;
-    Placement tried = place_with(bans, pins);
-    pin_to(placement_, movable_, bans, pins, tried);
-    const auto is_movable = [&](RscId id) { return movable_.contains(id); };
-    if (!std::ranges::all_of(interrupted(status_, placement_, tried), is_movable)) return false;
-    bans_ = std::move(bans);
-    pins_ = std::move(pins);
-    placement_ = std::move(tried);
-    return true;
+    return adopt(bans, placement_);
   }
 
   const Status& status_;
