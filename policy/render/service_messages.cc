@@ -22,6 +22,17 @@ std::string problem_label(const view::Problem& problem, const view::Service& ser
   return place.empty() ? label : base::cat(label, " (", base::join(place, " on "), ")");
 }
 
+/// A group's state leaves out the members that are stopped on purpose.
+const view::Resource* first_stopped_member(const view::View& view, view::ResourceIndex group) {
+  if (view.resources[group].kind != model::ResourceKind::kGroup) return nullptr;
+  for (std::size_t i = group + 1; i < view.resources.size(); ++i) {
+    const view::Resource& member = view.resources[i];
+    if (member.parent != group) break;
+    if (member.stop_reason) return &member;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 std::string mirror_summary(const view::View& view, const view::Service& service) {
@@ -45,7 +56,12 @@ std::string mirror_summary(const view::View& view, const view::Service& service)
 std::string service_notes(const view::View& view, const view::Service& service) {
   const view::Resource& top = view.resources[service.main];
   std::vector<std::string> notes;
-  if (top.stop_reason) notes.emplace_back(stop_reason_text(*top.stop_reason));
+  if (top.stop_reason) {
+    notes.emplace_back(stop_reason_text(*top.stop_reason));
+  } else if (const view::Resource* member = first_stopped_member(view, service.main)) {
+    notes.push_back(
+        base::cat(member->id, " stopped (", stop_reason_text(*member->stop_reason), ")"));
+  }
   if (!top.managed && !top.blocked)
     notes.emplace_back(top.maintenance ? "maintenance" : "unmanaged");
   std::size_t count = 0;

@@ -227,6 +227,12 @@ class Screens(ServiceTest):
         self.assertEqual((service["companions"], service["mirror"]), (["db-mirror", "db-needs"], "disk"))
         self.assertIn("operation_failed", [status["problems"][index]["kind"] for index in service["problems"]])
 
+    def test_the_row_names_a_member_that_is_stopped_on_purpose(self):
+        """The other members run, but the service may serve nobody."""
+        self.change("stop db-address")
+        self.simulate()
+        self.assertEqual(self.report("status", 0)["services"][0]["notes"], "db-address stopped (disabled)")
+
     def test_what_if_has_one_column(self):
         """The loss of the second copy does not affect the service."""
         (self.folder / "corosync.conf").write_text(
