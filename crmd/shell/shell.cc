@@ -376,7 +376,7 @@ void Shell::carry_out(const effect::Execute& effect) {
   }
   if (effect.remote.empty()) remotes_.release(effect.operation.resource);
   if (ExecutorAdapter* executor = executor_of(effect.remote))
-    executor->execute(host_.with_mounts(effect.operation));
+    executor->execute(host_.with_group_facts(effect.operation));
 }
 
 void Shell::carry_out(const effect::CancelOperation& effect) {

@@ -54,4 +54,28 @@ std::map<std::string, std::vector<std::string>, std::less<>> mounts_before_membe
   return found;
 }
 
+std::map<std::string, std::string, std::less<>> addresses_before_checks(
+    xml::Element configuration) {
+  std::map<std::string, std::string, std::less<>> found;
+  const xml::Element resources =
+      configuration ? configuration.first_child("resources") : configuration;
+  if (!resources) return found;
+  for (const xml::Element group : resources.children("group")) {
+    std::string_view address;
+    for (const xml::Element member : group.children("primitive")) {
+      const model::AgentTraits traits = traits_of(member);
+      if (traits.is(model::AgentRole::kProgram) && member.attribute("class") == "ocf" &&
+          (traits.shares_data || !traits.is_native)) {
+        break;
+      }
+      if (traits.is(model::AgentRole::kAddress) && address.empty())
+        address =
+            values_without_rules(configuration, member, "instance_attributes")[traits.identity];
+      if (traits.is(model::AgentRole::kCheck) && !address.empty())
+        found.emplace(member.id(), address.substr(0, address.find('/')));
+    }
+  }
+  return found;
+}
+
 }  // namespace systole::cib

@@ -50,6 +50,9 @@ inline std::vector<std::string_view> condition_owners(std::string_view text) {
 inline constexpr std::string_view kMountsParameter = "CRM_meta_systole_mounts";
 inline constexpr std::string_view kMountSeparator = "|";
 
+/// A parameter of the operations of a health check: the first address of its group.
+inline constexpr std::string_view kAddressParameter = "CRM_meta_systole_address";
+
 /// A transient node attribute: the managed units that run there without a claim, separated by
 /// blanks.
 inline constexpr std::string_view kStrayUnitsAttribute = "#systole-stray-units-1";

@@ -202,6 +202,20 @@ def lost_router(site: rack.Rack) -> None:
     founding.expect_status(first, "web-check.*Started node2")
 
 
+def edited_with_other_tools(site: rack.Rack) -> None:
+    """Only `systole` updates the check's copies of the group's address and units."""
+    first, old, new = site.nodes[0], f"{rack.NETWORK}.101", f"{rack.NETWORK}.102"
+    write_units(site, {"slow.service": "[Service]\nExecStart=/bin/sh -c 'sleep 3; exec python3 -m http.server -d /srv 82'\n",
+                       "job.service": "[Service]\nExecStart=/bin/sleep infinity\n"})
+    expect_exit(first, f"{ADD} shop --address {old} --unit slow --unit job --check http://{old}:82/", 0)
+    first.run("crm_resource --resource shop-job --meta --set-parameter target-role --parameter-value Stopped && crm_resource --wait")
+    first.run("cibadmin --delete --xml-text '<primitive id=\"shop-job\"/>'")
+    first.run(f"crm_resource --resource shop-address --set-parameter ip --parameter-value {new} && crm_resource --wait")
+    founding.expect_status(first, "shop-check.*Started")
+    assert "Failed Resource Actions" not in first.output("crm_mon -1"), "the check has failed"
+    expect_exit(first, f"systole service remove shop {FORCED}", 0)
+
+
 def health_checks(lab: scenarios.Lab) -> None:
     """--check and --needs, first for a stateless service without a fence device."""
     with rack.new_rack(lab, 2, "nginx openssl") as site:
@@ -226,6 +240,8 @@ def health_checks(lab: scenarios.Lab) -> None:
         expect_exit(first, "attrd_updater --query --name plain-needs", 0, '"reachable"')
         expect_exit(first, f"systole cleanup web {FORCED}", 0)
         early_crash(first)
+        expect_exit(first, f"systole cleanup web {FORCED}", 0)
+        edited_with_other_tools(site)
         expect_exit(first, f"systole service remove plain {FORCED}", 0)
         assert "plain" not in first.output("cibadmin --query --scope configuration"), "a part of the service has remained"
         scenarios.expect({each for each in findings(first) if "web" in each}, set(), "the findings")

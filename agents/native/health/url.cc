@@ -1,5 +1,7 @@
 // ocf:systole:url: fails when a service on this node no longer answers.
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 
@@ -11,6 +13,8 @@
 #include "agents/native/health/accept_queue.h"
 #include "agents/native/health/attempt.h"
 #include "lib/base/log.h"
+#include "lib/model/start_condition.h"
+#include "lib/netlink/route_events.h"
 
 namespace systole::health {
 namespace {
@@ -47,15 +51,17 @@ constexpr std::array kParameters = {
               .default_value = "3",
               .minimum = 1,
               .summary = "Failed requests in a row before the monitor fails"},
-    Parameter{
-        .name = "units",
-        .summary = "Units of the service, separated by spaces",
-        .description = "The start no longer waits for an answer when one of them has ended."}};
+    Parameter{.name = "units",
+              .summary = "Units of the service, separated by spaces",
+              .description =
+                  "The start no longer waits for an answer when one of them has ended after "
+                  "the cluster has started it."}};
 
 struct Request {
   Target target;
   netlink::IpAddress address;
   base::Milliseconds timeout;
+  std::optional<netlink::IpAddress> service_address;  ///< see model::kAddressParameter
 };
 
 base::Result<Request> read_request(const Call& call) {
@@ -64,16 +70,28 @@ base::Result<Request> read_request(const Call& call) {
   const auto address = netlink::IpAddress::parse(call.text("address"));
   if (!address) return native::bad_parameter("address", "is not an IP address");
   return Request{*target, netlink::IpAddress::parse(target->host).value_or(*address),
-                 std::min(call.duration("timeout"), call.timeout() / 3)};
+                 std::min(call.duration("timeout"), call.timeout() / 3),
+                 netlink::IpAddress::parse(call.meta("systole_address"))};
 }
 
-lvs::Verdict ask(const Request& request) {
-  lvs::Verdict verdict = attempt(request.target, request.address, request.timeout);
+lvs::Verdict ask_at(const Request& request, const netlink::IpAddress& address) {
+  lvs::Verdict verdict = attempt(request.target, address, request.timeout);
   if (verdict.outcome == lvs::Outcome::kPassed && request.target.protocol == Protocol::kTcp &&
-      is_accept_queue_stuck({request.address, request.target.port}, request.timeout)) {
+      is_accept_queue_stuck({address, request.target.port}, request.timeout)) {
     return {lvs::Outcome::kFailed, "the server does not accept its connections"};
   }
   return verdict;
+}
+
+/// crmsh and pcs change the service's address without the check, whose address then is nobody's.
+lvs::Verdict ask(const Request& request) {
+  lvs::Verdict verdict = ask_at(request, request.address);
+  if (verdict.outcome != lvs::Outcome::kFailed || !request.service_address ||
+      request.service_address == request.address) {
+    return verdict;
+  }
+  const auto links = netlink::links_holding(request.address);
+  return links && links->empty() ? ask_at(request, *request.service_address) : verdict;
 }
 
 Outcome failure(const Call& call, const lvs::Verdict& verdict) {
@@ -86,6 +104,9 @@ Outcome failure(const Call& call, const lvs::Verdict& verdict) {
 /// The recovery of a unit that has crashed must wait for our start, so the start must end then.
 bool has_ended_unit(const Call& call, command::Shell& shell) {
   return std::ranges::any_of(base::split(call.text("units"), " "), [&](std::string_view unit) {
+    // Other tools can take a unit out of the group, or put it after the check.
+    const std::string drop_in = base::cat("/run/systemd/system/", unit, ".d/", model::kStartDropIn);
+    if (access(drop_in.c_str(), F_OK) != 0) return false;
     const std::string state =
         shell.run_program({"/bin/systemctl", "is-active", "--", std::string(unit)}).summary;
     return state == "failed" || state == "inactive";

@@ -74,6 +74,7 @@ void HostWatch::read_configuration() {
   }
   mounts_ = cib::mounts_before_members(units.empty() ? xml::Element()
                                                      : root.first_child("configuration"));
+  addresses_ = cib::addresses_before_checks(root.first_child("configuration"));
   replace_markers(context_.marker_folder, model::kUnmanagedAddressPrefix,
                   std::move(unmanaged_addresses));
   active_.follow(std::move(units));
@@ -152,12 +153,16 @@ void HostWatch::publish(std::string_view attribute, const Names& names) {
   context_.deliver(std::move(call));
 }
 
-Operation HostWatch::with_mounts(Operation operation) const {
+Operation HostWatch::with_group_facts(Operation operation) const {
   const auto mounts = mounts_.find(operation.resource);
   if (mounts != mounts_.end() && operation.standard == "systemd" &&
       (operation.task == "start" || is_probe(operation))) {
     operation.parameters.emplace_back(model::kMountsParameter,
                                       base::join(mounts->second, model::kMountSeparator));
+    std::ranges::sort(operation.parameters);
+  }
+  if (const auto address = addresses_.find(operation.resource); address != addresses_.end()) {
+    operation.parameters.emplace_back(model::kAddressParameter, address->second);
     std::ranges::sort(operation.parameters);
   }
   return operation;

@@ -41,8 +41,8 @@ class HostWatch {
   /// returns, and so before the probes that follow.
   void note_change();
 
-  /// Adds model::kMountsParameter where it applies.
-  Operation with_mounts(Operation operation) const;
+  /// Adds model::kMountsParameter and model::kAddressParameter where they apply.
+  Operation with_group_facts(Operation operation) const;
 
  private:
   using Names = std::set<std::string>;
@@ -60,6 +60,7 @@ class HostWatch {
   std::string configuration_version_;
   std::map<std::string, std::string> units_;  ///< by resource
   std::map<std::string, std::vector<std::string>, std::less<>> mounts_;
+  std::map<std::string, std::string, std::less<>> addresses_;  ///< by health check
   std::optional<Names> lifted_;       ///< the units whose permits for a maintenance exist
   bool has_lasting_permits_ = false;  ///< for this configuration
   daemon::Timer review_;
