@@ -216,6 +216,14 @@ class Text(ToolTest):
         self.assertIn("\ndesc=a FORGED??\n", mail)
         self.assertNotIn("\nFORGED", mail)
 
+    def test_a_probe_that_finds_a_running_resource_sends_no_failure_mail(self):
+        send = f"sed 's,/usr/sbin/sendmail.*,cat,' {ROOT}/agents/alerts/alert_smtp.sh.sample | sh"
+        probe = {"kind": "resource", "recipient": "ann", "task": "monitor", "interval": "0", "status": "0", "target_rc": "7",
+                 "rsc": "web", "node": "a", "desc": "text"}
+        alert = {f"CRM_alert_{name}": value for name, value in probe.items()}
+        self.assertEqual(self.shell(send, email_resource_events="failures", CRM_alert_rc="0", **alert), "")
+        self.assertIn("Subject:", self.shell(send, email_resource_events="failures", CRM_alert_rc="1", **alert))
+
     def test_crm_report_masks_secrets_in_any_case_and_with_any_prefix(self):
         self.file.write_text("""<a><nvpair name="DB_Password" value="s3 cret"/><nvpair name="ip" value="kept"/>
             <nvpair value='s3' name='ipmi_PASSWD'/><nvpair name="passwd"

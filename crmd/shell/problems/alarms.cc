@@ -114,8 +114,7 @@ class AlarmFinder {
     for (const view::Resource& each : view.resources) {
       if (each.service)
         owners_[each.id] = owners_[each.configured_id] = view.services[*each.service].name;
-      // The retry policy sends its own first failure, reminders and all-clear.
-      if (each.is_retried || each.next_attempt) busy_.insert(owner_of(each.id));
+      if (each.is_retried || each.next_attempt) retried_.insert(owner_of(each.id));
     }
     for (const view::Failure& each : view.failures) failed_.insert(owner_of(each.resource));
     // An action that waits for a fencing may wait forever.
@@ -143,6 +142,9 @@ class AlarmFinder {
       Alarm& known = alarms.try_emplace(key, alarm).first->second;
       if (known.is_expected) known = alarm;
     }
+    // A service that works only between its failures gets no all-clear.
+    for (const std::string& owner : retried_)
+      alarms.try_emplace({task_of(kResourceDown), owner}, Alarm{.is_expected = true});
     return alarms;
   }
 
@@ -189,6 +191,8 @@ class AlarmFinder {
 
   bool is_explained(const view::Problem& problem, const Key& key) const {
     if (is_among(key, kOfTransitions)) {
+      // The attempts of the retry policy may never end. For less than an outage, its own alerts do.
+      if (retried_.contains(key.owner)) return problem.kind != kResourceDown;
       return busy_.contains(key.owner) ||
              (lacks_only_drained_nodes(view_) && !failed_.contains(key.owner));
     }
@@ -214,6 +218,7 @@ class AlarmFinder {
   const View& view_;
   std::map<std::string, std::string> owners_;  ///< the service of each resource
   std::set<std::string> busy_;                 ///< the owners that the cluster is working on
+  std::set<std::string> retried_;
   std::set<std::string> failed_;
 };
 

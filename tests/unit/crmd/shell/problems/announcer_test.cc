@@ -144,6 +144,17 @@ TEST_F(Announcing, IsSilentDuringPlannedWork_AndReportsWhatRemains) {
   EXPECT_EQ(pass(copy(""), copy("", "syncing 5") + drift_), Tasks{"standby-not-ready"});
 }
 
+TEST_F(Announcing, ReportsAnOutageUnderTheRetryPolicy_UntilTheFailuresAreGone) {
+  const std::string counted = nvpair("fail-count-web#start_0", "INFINITY") +
+                              nvpair("last-failure-web#start_0", "1699999999");
+  cluster_ = {.resources = policy::primitive("web", policy::meta("failure-policy", "retry")),
+              .history_a = policy::history("web", policy::done("web", "start", 1, 1))};
+  EXPECT_EQ(pass(counted, counted), Tasks{"resource-down"});
+  cluster_.history_a = policy::history("web", policy::done("web", "start", 2));
+  EXPECT_EQ(pass(counted, counted), Tasks());
+  EXPECT_EQ(pass("", ""), Tasks{"resource-down-ended"});
+}
+
 TEST_F(Announcing, ReportsAGroupThatIsDownOnce_UnlessItIsStartingOrDrained) {
   cluster_ = {.resources =
                   "<group id='g'>" + policy::primitive("x") + policy::primitive("y") + "</group>"};
