@@ -43,7 +43,7 @@ constexpr std::string_view kScratchEndings =
 
 /// Folders in which each application or person has a directory.
 constexpr std::string_view kDataParents =
-    "/var/lib/private /var/lib /var/local /var/opt /var/spool /var";
+    "/var/cache /var/lib/private /var/lib /var/local /var/opt /var/spool /var";
 constexpr std::string_view kSystemFolders =
     "/ /etc /opt /root /srv /usr /usr/local /var /var/lib /var/spool";
 
@@ -79,6 +79,16 @@ bool has_folder_named(std::string_view path, std::string_view names) {
     return false;
   return any_part(folder_of(path), '/',
                   [&](std::string_view each) { return is_listed(each, names); });
+}
+
+bool is_scratch(std::string_view path) {
+  if (ends_with_any(path, kScratchEndings)) return true;
+  // On Debian, BIND keeps its private keys and all zones with a relative file name there.
+  if (path.starts_with("/var/cache/bind/")) {
+    return name_of(path).starts_with("managed-keys.") || name_of(path).starts_with("tmp-") ||
+           ends_with_any(path, ".mkeys .mkeys.jnl /named.stats /named_dump.db /_default.tsigkeys");
+  }
+  return lies_in_any(path, kScratchFolders) || has_folder_named(path, kScratchFolderNames);
 }
 
 std::vector<std::string_view> lines_without_comments(std::string_view text) {
@@ -136,9 +146,7 @@ PathClass classify(std::string_view path) {
   if (is_listed(path, kTables)) return PathClass::kTable;
   if (lies_in_any(path, kIdentityPaths) || path.starts_with("/etc/ssh/ssh_host_"))
     return PathClass::kIdentity;
-  if (lies_in_any(path, kScratchFolders) || ends_with_any(path, kScratchEndings) ||
-      has_folder_named(path, kScratchFolderNames))
-    return PathClass::kScratch;
+  if (is_scratch(path)) return PathClass::kScratch;
   // Databases such as LevelDB and Kafka keep their data in files with a number and ".log".
   const bool is_segment = name_of(path).starts_with("00");
   const bool is_log =

@@ -13,7 +13,8 @@ TEST(ObservedPaths, CountSettingsProgramsAndData) {
   for (const char* path :
        {"/etc/nginx/nginx.conf", "/usr/share/php/Psr/log/Logger.php", "/opt/app/cache/store.py",
         "/var/lib/mysql/ib_logfile0", "/var/lib/samba/private/passdb.tdb", "/etc/hosts.allow",
-        "/var/spool/postfix/deferred/A/A1", "/var/lib/kafka/orders-0/00000000.log"})
+        "/var/spool/postfix/deferred/A/A1", "/var/lib/kafka/orders-0/00000000.log",
+        "/var/cache/bind/Kexample.org.+013+20406.private"})
     EXPECT_EQ(classify(path), PathClass::kOrdinary) << path;
 }
 
@@ -21,7 +22,8 @@ TEST(ObservedPaths, LeaveOutLogsCachesLocksAndTheIdentity) {
   for (const char* path :
        {"/var/log/x/y", "/opt/app/logs/out", "/srv/app.log.1", "/etc/ld.so.cache", "/run/x",
         "/opt/app/__pycache__/a.pyc", "/var/lib/app/app.lock", "/etc/nginx/nginx.conf~",
-        "/etc/machine-id", "/etc/ssh/ssh_host_rsa_key", "/etc/passwd"})
+        "/var/cache/bind/managed-keys.bind.jnl", "/etc/machine-id", "/etc/ssh/ssh_host_rsa_key",
+        "/etc/passwd"})
     EXPECT_NE(classify(path), PathClass::kOrdinary) << path;
 }
 
@@ -30,6 +32,7 @@ TEST(ObservedPaths, NameADataDirectoryThatCanBeMounted) {
   EXPECT_EQ(data_directory_of("/var/lib/pg/16/base/1", {"/var/lib/pg/15"}), "/var/lib/pg/16");
   EXPECT_EQ(data_directory_of("/opt/app/data/a.db", {}), "/opt/app/data");
   EXPECT_EQ(data_directory_of("/var/lib/a.db", {}), "/var/lib/a.db");
+  EXPECT_EQ(data_directory_of("/var/cache/bind/db.example", {}), "/var/cache/bind");
   EXPECT_EQ(data_directory_of("/a.db", {}), "/a.db");
 }
 
