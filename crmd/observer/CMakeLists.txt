@@ -26,6 +26,7 @@ systole_library(crmd_observer
     node/contents.cc
     node/disk.cc
     node/file_watch.cc
+    node/host_name.cc
     node/open_events.cc
     node/owners.cc
     node/packages.cc
@@ -38,7 +39,7 @@ systole_library(crmd_observer
     node/standby_side.cc
     node/survey.cc
     observer.cc
-  DEPS crmd_observer_request crmd_admin_machines_unit fencing_configuration lib_client lib_cluster lib_mounts lib_remote
+  DEPS agents_native_mirror_control crmd_observer_request crmd_admin_machines_unit fencing_configuration lib_client lib_cluster lib_mounts lib_remote
 )
 
 systole_executable(crmd_observer_main OUTPUT systole-observer

@@ -8,6 +8,7 @@
 #include <cstdio>
 
 #include "crmd/observer/core/paths.h"
+#include "crmd/observer/node/host_name.h"
 #include "crmd/observer/node/inspection.h"
 #include "crmd/observer/node/owners.h"
 #include "crmd/observer/observer.h"
@@ -99,7 +100,9 @@ base::Result<std::string> answer(std::string_view verb) {
                                     profile->findings};
   if (profile->node != node.name)
     readiness = judge_standby(survey, request->service, *profile, memory);
-  return model::readiness_value({probe_system_disk(node.name), {readiness}});
+  model::ReadinessReport report{probe_system_disk(node.name), {readiness}};
+  if (auto renamed = probe_host_name(node.name)) report.of_node.push_back(*std::move(renamed));
+  return model::readiness_value(report);
 }
 
 /// Prints those of the paths on standard input that are as a package has installed them.

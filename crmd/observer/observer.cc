@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "crmd/observer/node/host_name.h"
 #include "crmd/observer/node/inspection.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
@@ -141,6 +142,8 @@ void Observer::describe_services(Survey& survey) {
 void Observer::report(Survey* survey) {
   comparison_.cancel();
   model::ReadinessReport found{probe_system_disk(view_.node().name)};
+  if (auto renamed = probe_host_name(view_.node().name))
+    found.of_node.push_back(*std::move(renamed));
   for (const Service& service : view_.services()) {
     if (view_.runs_here(service)) {
       const auto own = std::ranges::find(served_, service.name, &model::ServiceReadiness::service);

@@ -4,12 +4,14 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/xattr.h>
+#include <unistd.h>
 
 #include <array>
 #include <filesystem>
 #include <fstream>
 
 #include "crmd/observer/memory_store.h"
+#include "crmd/observer/node/host_name.h"
 #include "crmd/observer/node/inspection.h"
 #include "crmd/observer/node/open_events.h"
 #include "lib/base/md5.h"
@@ -250,6 +252,22 @@ TEST_F(ObservedNode, ReportsAReadOnlySystemDisk) {
   EXPECT_EQ(mount(nullptr, "/var", nullptr, MS_REMOUNT | MS_RDONLY, nullptr), 0);
   EXPECT_EQ(probe_system_disk("a").size(), 1U);
   EXPECT_EQ(umount("/var"), 0);
+}
+
+TEST_F(ObservedNode, ReportsAHostNameThatARunningMirrorDoesNotKnow) {
+  ASSERT_EQ(unshare(CLONE_NEWUTS), 0);
+  ASSERT_EQ(mount_memory("/etc"), 0);
+  ASSERT_EQ(mount_memory("/dev"), 0);
+  write("/etc/drbd.d/db.res", "resource db { device /dev/drbd0; on a { } on b { } }");
+  ASSERT_EQ(sethostname("a.org", 5), 0);
+  EXPECT_FALSE(probe_host_name("a"));
+  write("/dev/drbd0", "");
+  EXPECT_EQ(probe_host_name("a").value_or(model::ReadinessFinding()).repair,
+            "hostnamectl set-hostname a");
+  EXPECT_EQ(sethostname("a", 1), 0);
+  EXPECT_FALSE(probe_host_name("a"));
+  EXPECT_EQ(umount("/dev"), 0);
+  EXPECT_EQ(umount("/etc"), 0);
 }
 
 TEST_F(ObservedNode, KnowsThePackageOfAFile_UnlessItWasEdited) {
