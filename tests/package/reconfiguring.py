@@ -31,9 +31,9 @@ def new_addresses(first: machines.Machine, second: machines.Machine) -> None:
     membership = ring(first)
     move = "systole cluster address node2=10.99.9.22"
     expect_exit(first, move, 1, "no interface has the address", "No machine was changed")
-    second.run("echo 1 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries && ip address add 10.99.9.22/24 dev eth0")
+    second.run("echo 0 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries && ip address add 10.99.9.22/24 dev eth0")
     expect_exit(first, move, 0, "temporary link")
-    second.run("ip address delete 10.99.9.2/24 dev eth0")
+    second.run("ip address delete 10.99.9.2/24 dev eth0 && ip address show eth0 | grep 10.99.9.22/")
     scenarios.expect(json.loads(first.output(f"{move} --output-as=json"))["changed"], False, "a second run")
     expect_exit(first, "systole cluster link add node1=192.0.2.11 node2=192.0.2.12", 0)
     first.run("ip address add 10.99.9.21/24 dev eth0")

@@ -181,6 +181,14 @@ class Readdressing {
         return mirrors::plan_new_address(all_, from, to);
       }});
     }
+    // Without this setting, Linux removes the new address and those of the services with the old
+    // one.
+    for (machines::Machine* node : all_) {
+      if (!base::equal_ignoring_case(node->name(), wanted_.name)) continue;
+      steps.push_back(machines::job_step(
+          "", *node,
+          {{"sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries || true"}}));
+    }
     steps.push_back(machines::job_step("", own_, {{"rm", "-f", "--", original_conf_path()}}));
     return steps;
   }

@@ -163,6 +163,7 @@ JobResult fake_sh(const Process& process) {
     return fake_rm({process.world, process.host, {"rm", process.argv.at(3)}});
   if (mentions("umount")) return run_program({process.world, process.host, {"umount"}});
   if (mentions("passwd %U")) return printed(process.host.recall("owners"));
+  if (mentions("promote_secondaries")) return printed();
   // These scripts look for obstacles, and find none.
   const Words queries = {"corosync -t", "command -v", "drbdadm dump", "find ", "cksum", "dpkg"};
   EXPECT_TRUE(std::ranges::any_of(queries, mentions)) << "unknown script: " << process.argv[2];
