@@ -144,11 +144,37 @@ def worker(site: rack.Rack) -> None:
     founding.expect_status(first, "the unit is failed")
 
 
+def alias(site: rack.Rack) -> None:
+    """Like rsyslog, the unit needs a socket that knows it only by its alias."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/lib/systemd/system/logger.service").write_text(
+            "[Unit]\nRequires=logs.socket\nAfter=logs.socket\n[Service]\nExecStart=/bin/sleep infinity\n"
+            "[Install]\nWantedBy=multi-user.target\nAlias=logs.service\n")
+        node.root.file("/lib/systemd/system/logs.socket").write_text("[Socket]\nListenDatagram=/run/logs\n")
+        node.run("systemctl enable --now logger")
+    expect_exit(first, f"{ADD} logger --unit logger --prefer node1", 0)
+    expect_exit(first, f"systole move logger node2 {FORCED}", 0)
+    expect_exit(first, "systemctl is-enabled logger", 1, "disabled")
+    first.run(f"systole service remove logger {FORCED}")
+
+
+def untested_agent(site: rack.Rack) -> None:
+    """Its probe and its stop fail, which would get both nodes fenced."""
+    for node in site.nodes:
+        node.run("mkdir -p /usr/lib/ocf/resource.d/local")
+        node.root.file("/usr/lib/ocf/resource.d/local/bad").write_text(
+            "#!/bin/sh\ncase $1 in\nmonitor | stop) exit 1 ;;\n"
+            "meta-data) /usr/lib/ocf/resource.d/heartbeat/Dummy meta-data ;;\nesac\n")
+        node.run("chmod +x /usr/lib/ocf/resource.d/local/bad")
+    expect_exit(site.nodes[0], f"{ADD} bad --agent ocf:local:bad", 3, "its monitor returns 1")
+
+
 def shipped_units(lab: scenarios.Lab) -> None:
     """Only the cluster starts the members of a service."""
     with rack.new_rack(lab, 2, "postgresql e2fsprogs") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (umbrella, triggers, fstab, init_script, worker):
+        for part in (umbrella, triggers, fstab, init_script, alias, untested_agent, worker):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
 

@@ -109,6 +109,16 @@ AgentReport check_unit(const std::string& unit) {
           .is_active = values["ActiveState"] != "inactive" && values["ActiveState"] != "failed"};
 }
 
+/// An agent may need longer than this command waits, so only an exit code counts.
+AgentReport judge_probe(const process::Outcome& outcome, const std::string& program) {
+  using enum model::ExitCode;
+  const auto code = static_cast<model::ExitCode>(outcome.code);
+  if (outcome.end != process::End::kExited || (code != kGenericError && code != kUnimplemented))
+    return {.program = program};
+  return {State::kProbeFails,
+          base::cat("its monitor returns ", outcome.code, " before the first start"), program};
+}
+
 AgentReport validate(const AgentRequest& request, const std::string& program) {
   ocf::EnvironmentRequest environment{request.agent, request.resource};
   for (const auto& [name, value] : request.parameters) {
@@ -119,16 +129,19 @@ AgentReport validate(const AgentRequest& request, const std::string& program) {
     if (!real) return {State::kInvalid, real.error().message, program};
     environment.parameters.emplace_back(name, *real);
   }
-  // At this level, OCF 1.1 lets an agent also check what it needs on this machine.
-  environment.parameters.emplace_back("OCF_CHECK_LEVEL", "10");
+  const bool probes = request.parameters.contains(kProbeParameter);
+  // At level 10, OCF 1.1 lets an agent also check what it needs on this machine.
+  environment.parameters.emplace_back(probes ? "CRM_meta_interval" : "OCF_CHECK_LEVEL",
+                                      probes ? "0" : "10");
   environment.parameters.emplace_back("crm_feature_set", cib::kFeatureSet);
   environment.parameters.emplace_back("CRM_meta_timeout", base::cat(kValidationTimeout.count()));
   const auto outcome = process::run(
-      {.argv = {program, "validate-all"},
+      {.argv = {program, probes ? "monitor" : "validate-all"},
        .environment = ocf::ocf_environment(
            environment, {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"})},
       {.timeout = kValidationTimeout});
   if (!outcome) return {State::kInvalid, outcome.error().message, program};
+  if (probes) return judge_probe(*outcome, program);
   if (outcome->end != process::End::kExited) {
     return {State::kInvalid, "validate-all did not finish", program};
   }

@@ -3,10 +3,15 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "lib/ocf/agent.h"
 
 namespace systole::crmd::machines {
+
+/// With this parameter, an OCF agent runs a probe instead of validate-all. A node with release 0.5
+/// still validates, and never reports kProbeFails.
+inline constexpr std::string_view kProbeParameter = "CRM_meta_systole_probe";
 
 /// A resource as one node would run it.
 struct AgentRequest {
@@ -21,6 +26,7 @@ struct AgentReport {
     kMissing,     ///< the agent, the unit or the unit's program is not installed
     kIncomplete,  ///< the agent says that something that it needs is not installed
     kInvalid,
+    kProbeFails,  ///< the cluster would take the resource for failed, and stop it
   };
   State state = State::kReady;
   std::string reason{};     ///< without secrets

@@ -14,8 +14,23 @@ namespace {
 
 /// It is one job, so that a lost connection cannot leave the unit without its link.
 constexpr const char* kDisableAndKeepLinks = R"(systemctl disable --no-reload -- "$0"; code=$?
-while [ $# -gt 0 ]; do ln -sfn -- "$1" "$2" || code=1; shift 2; done
+while [ $# -gt 0 ]; do mkdir -p -- "${2%/*}" && ln -sfn -- "$1" "$2" || code=1; shift 2; done
 systemctl daemon-reload && exit $code)";
+
+/// `systemctl disable` also deletes the unit's aliases, which other units can need: syslog.socket
+/// starts syslog.service. In the returned places, an alias does not make the unit count as enabled.
+base::Result<std::vector<FileInfo>> lasting_aliases(Machine& machine, const Unit& unit) {
+  std::vector<FileInfo> aliases;
+  for (const std::string& name : unit.related("Names")) {
+    if (name == unit.id() || name.find('@') != std::string::npos) continue;
+    const auto links = links_of_unit(machine, name);
+    if (!links) return links;
+    if (links->empty()) continue;
+    aliases.push_back(
+        {.path = "/usr/local/lib/systemd/system/" + name, .target = unit.value("FragmentPath")});
+  }
+  return aliases;
+}
 
 base::Result<void> start_or_stop(Machine& machine, const std::string& verb,
                                  const std::vector<std::string>& units) {
@@ -55,8 +70,10 @@ Step disable_step(Machine& machine, const std::string& unit) {
   const auto was_enabled = std::make_shared<bool>(false);
   const auto run = [&machine, unit, was_enabled]() -> base::Result<void> {
     const auto shown = machine.run({{"systemctl", "show", "--", unit}});
-    const auto links = shown ? links_of_unit(machine, unit) : shown.error();
-    if (!links) return links.error();
+    auto links = shown ? links_of_unit(machine, unit) : shown.error();
+    const auto aliases = links ? lasting_aliases(machine, Unit(*shown)) : links;
+    if (!aliases) return aliases.error();
+    links->insert(links->end(), aliases->begin(), aliases->end());
     *was_enabled = is_enabled_unit_or_script(Unit(*shown));
     if (links->empty()) return machine.execute({{"systemctl", "disable", "--", unit}});
     Job job{{"sh", "-c", kDisableAndKeepLinks, unit}};

@@ -86,6 +86,25 @@ bool can_be_validated(const Candidate& candidate) {
   return needs_no_data || !comes_after_storage(candidate.primitive);
 }
 
+/// The cluster stops a resource whose probe fails. If an untested agent fails that too, every node
+/// is fenced after each boot.
+base::Result<void> try_probe(machines::Machine& node, const Candidate& candidate, Work& work) {
+  const Member& member = candidate.member;
+  const xml::Element top = top_level_of(candidate.primitive);
+  if (!candidate.is_new || member.agent.standard != "ocf" || member.traits().is_native ||
+      member.is_opaque || (!top.is("group") && !top.is("primitive")))
+    return {};
+  machines::AgentRequest request{member.agent, member.id, member.parameters};
+  request.parameters.emplace(machines::kProbeParameter, "true");
+  const auto report = node.check_agent(request);
+  if (!report) return report.error();
+  if (report->state == machines::AgentReport::State::kProbeFails) {
+    work.objections.insert(
+        base::cat(cannot_run(node.name(), member.id), report->reason, "; see systole agent test)"));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<Candidate> find_candidates(const change::Preview& preview,
@@ -112,7 +131,7 @@ std::vector<Candidate> find_candidates(const change::Preview& preview,
                                member.is(model::AgentRole::kFenceDevice);
     if (is_no_program || (is_same && !also.contains(member.id))) continue;
     candidates.push_back({member, element, claims.contains(claim_of(member)),
-                          excluded_nodes_of(preview, index, element)});
+                          excluded_nodes_of(preview, index, element), old == before.end()});
   }
   return candidates;
 }
@@ -147,7 +166,7 @@ base::Result<void> validate_candidate(machines::Machine& node, const Candidate& 
     work.warnings.insert(
         base::cat(member.id, " does not validate on ", node.name(), ": ", report->reason, "."));
   }
-  return {};
+  return report->state == State::kMissing ? base::Result<void>() : try_probe(node, candidate, work);
 }
 
 }  // namespace systole::crmd::services

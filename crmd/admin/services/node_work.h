@@ -96,6 +96,7 @@ struct Candidate {
   /// The cluster manages this unit, address or guest already, so a step must not stop it.
   bool is_managed = false;
   std::set<std::string> excluded_nodes{};
+  bool is_new = false;  ///< the cluster has no resource with its id, and so will probe it
 
   bool runs_on(const machines::Machine& node) const {
     return !excluded_nodes.contains(node.name());
