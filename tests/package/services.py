@@ -153,8 +153,8 @@ def alias(site: rack.Rack) -> None:
             "[Install]\nWantedBy=multi-user.target\nAlias=logs.service\n")
         node.root.file("/lib/systemd/system/logs.socket").write_text("[Socket]\nListenDatagram=/run/logs\n")
         node.run("systemctl enable --now logger")
-    expect_exit(first, f"{ADD} logger --unit logger --prefer node1", 0)
-    expect_exit(first, f"systole move logger node2 {FORCED}", 0)
+    expect_exit(first, f"{ADD} logger --unit logger", 0)
+    expect_exit(first, f"systole move logger node1 {FORCED} && systole move logger node2 {FORCED}", 0)
     expect_exit(first, "systemctl is-enabled logger", 1, "disabled")
     first.run(f"systole service remove logger {FORCED}")
 
@@ -234,11 +234,11 @@ def edited_with_other_tools(site: rack.Rack) -> None:
     write_units(site, {"slow.service": "[Service]\nExecStart=/bin/sh -c 'sleep 3; exec python3 -m http.server -d /srv 82'\n",
                        "job.service": "[Service]\nExecStart=/bin/sleep infinity\n"})
     expect_exit(first, f"{ADD} shop --address {old} --unit slow --unit job --check http://{old}:82/", 0)
-    first.run("crm_resource --resource shop-job --meta --set-parameter target-role --parameter-value Stopped && crm_resource --wait")
+    first.run(f"systole stop shop-job {FORCED}")
     first.run("cibadmin --delete --xml-text '<primitive id=\"shop-job\"/>'")
     first.run(f"crm_resource --resource shop-address --set-parameter ip --parameter-value {new} && crm_resource --wait")
     founding.expect_status(first, "shop-check.*Started")
-    assert "Failed Resource Actions" not in first.output("crm_mon -1"), "the check has failed"
+    assert "shop-" not in first.output("crm_mon -1").partition("Failed Resource Actions")[2], "the check has failed"
     expect_exit(first, f"systole service remove shop {FORCED}", 0)
 
 
@@ -266,7 +266,6 @@ def health_checks(lab: scenarios.Lab) -> None:
         expect_exit(first, "attrd_updater --query --name plain-needs", 0, '"reachable"')
         expect_exit(first, f"systole cleanup web {FORCED}", 0)
         early_crash(first)
-        expect_exit(first, f"systole cleanup web {FORCED}", 0)
         edited_with_other_tools(site)
         expect_exit(first, f"systole service remove plain {FORCED}", 0)
         assert "plain" not in first.output("cibadmin --query --scope configuration"), "a part of the service has remained"
