@@ -5,7 +5,7 @@ import time
 import unittest
 
 from tests.harness import lab as labs
-from tests.lab import mirror_disks, witness
+from tests.lab import mirror_disks, mirror_network, witness
 from tests.lab.mirror_site import SECONDS, Site, copy_disks
 from tests.lab.mirror_test_case import MirrorTest
 
@@ -81,6 +81,14 @@ class WithWitness(MirrorTest):
         self.standby.kill()
         self.clients.wait_for_commits()
         self.standby.start()
+        self.assert_whole()
+
+    def test_a_link_that_drops_large_packets_is_left_alone(self):
+        """Each connection would stop the writes again, because only the pings pass."""
+        with mirror_network.dropping(self.site.lab, "forward", *(f"tcp {end} 7789 meta length > 1400" for end in ("sport", "dport"))):
+            labs.wait_until(lambda: "cs:StandAlone" in self.primary.ask("cat /proc/drbd"), SECONDS, "the primary disconnects", 2)
+            self.clients.wait_for_commits()
+            self.assertIn("cs:StandAlone", self.primary.ask("cat /proc/drbd"))
         self.assert_whole()
 
     def test_a_fencing_by_hand_warns_of_a_dead_witness(self):

@@ -1,6 +1,7 @@
 #include "agents/native/mirror/core/repairs.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace systole::mirror {
 namespace {
@@ -10,8 +11,21 @@ constexpr Seconds kFirstAttach{5};
 constexpr Seconds kHandlerTime{15};
 /// A command that has died must not stop the repairs for good.
 constexpr Seconds kLongestRepairPause{120};
+/// After the second broken resync in a row. Each further one adds as much, up to the longest.
+constexpr Seconds kResyncPause{60};
+constexpr Seconds kLongestResyncPause{300};
 
 }  // namespace
+
+void BrokenResyncs::observe(const Observation& seen) {
+  const DrbdState& drbd = seen.drbd;
+  if (!drbd.is_primary || drbd.is_in_sync()) {
+    *this = {};
+  } else if (std::exchange(is_resyncing_, drbd.is_linked()) && !drbd.is_linked()) {
+    paused_until_ = seen.now + std::min(count_ * kResyncPause, kLongestResyncPause);
+    ++count_;
+  }
+}
 
 bool Backoff::take_turn(Milliseconds now) {
   if (now < next_) return false;
@@ -51,6 +65,7 @@ Job Repairs::repair_rollback(const Observation& seen, const Findings& findings) 
 Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   const DrbdState& drbd = seen.drbd;
   const std::optional<PeerMessage>& peer = seen.cluster.peer;
+  broken_resyncs_.observe(seen);
   diskless_.track(drbd.disk == DiskState::kDiskless, seen.now);
   needlessly_suspended_.track(
       drbd.is_suspended && findings.may_write_alone && !drbd.is_ahead() && !findings.is_stalled,
@@ -69,6 +84,11 @@ Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   }
   if (seen.cluster.is_in_maintenance) return Job::kNone;
   if (drbd.disk == DiskState::kDiskless) return repair_disk(seen);
+  if (broken_resyncs_.wants_pause(seen.now) && findings.may_write_alone && !drbd.is_linked() &&
+      !drbd.is_suspended) {
+    const bool is_due = drbd.link != Link::kStandAlone && disconnecting_.take_turn(seen.now);
+    return is_due ? Job::kDisconnect : Job::kNone;
+  }
   if (drbd.link == Link::kStandAlone) {
     const bool is_due =
         findings.may_connect && !findings.has_split_brain && connecting_.take_turn(seen.now);

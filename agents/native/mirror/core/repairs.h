@@ -34,6 +34,19 @@ class Backoff {
   Milliseconds next_{};
 };
 
+/// A link that passes pings but no data stops all writes for 18 s after each connection. A primary
+/// whose resync keeps breaking therefore stays disconnected for a while.
+class BrokenResyncs {
+ public:
+  void observe(const Observation& seen);
+  bool wants_pause(Milliseconds now) const { return now < paused_until_; }
+
+ private:
+  bool is_resyncing_ = false;
+  int count_ = 0;
+  Milliseconds paused_until_{};
+};
+
 /// Chooses the repairs that cannot lose a write. DRBD itself chooses the direction of a resync,
 /// except for a copy that has gone back in time.
 class Repairs {
@@ -52,8 +65,10 @@ class Repairs {
 
   /// A command is about to work on DRBD.
   void pause(Milliseconds now);
-  bool is_held(Milliseconds now) const { return now < paused_until_; }
-  void release() { paused_until_ = {}; }
+  void release() {
+    paused_until_ = {};
+    broken_resyncs_ = {};
+  }
 
  private:
   Job repair_disk(const Observation& seen);
@@ -64,6 +79,7 @@ class Repairs {
   Backoff attaching_{Seconds(5), Seconds(300)};
   Backoff outdating_{Seconds(2), Seconds(60)};
   Backoff invalidating_{Seconds(2), Seconds(60)};
+  BrokenResyncs broken_resyncs_;
   Stopwatch diskless_;
   Stopwatch needlessly_suspended_;
   Milliseconds paused_until_{};

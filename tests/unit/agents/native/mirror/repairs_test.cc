@@ -23,7 +23,7 @@ TEST_F(Repairing, Reconnects_WithGrowingPauses) {
             (std::vector<std::int64_t>{0, 1, 3, 7, 15, 31, 51, 71}));
 }
 
-TEST_F(Repairing, DoesNothing_InMaintenanceOrWhileHeld) {
+TEST_F(Repairing, DoesNothing_InMaintenanceOrWhilePaused) {
   split();
   primary.seen.drbd.link = Link::kStandAlone;
   standby.seen.drbd.disk = DiskState::kDiskless;
@@ -33,6 +33,31 @@ TEST_F(Repairing, DoesNothing_InMaintenanceOrWhileHeld) {
   EXPECT_TRUE(primary.jobs.empty());
   EXPECT_TRUE(standby.jobs.empty());
   primary.step(Request::kRelease);
+  EXPECT_EQ(primary.last.job, Job::kConnect);
+}
+
+TEST_F(Repairing, StaysDisconnectedForAWhile_AfterTwoBrokenResyncs) {
+  const auto break_resync = [&] {
+    primary.seen.drbd = {.link = Link::kSyncSource,
+                         .is_primary = true,
+                         .disk = DiskState::kUpToDate,
+                         .peer_disk = DiskState::kInconsistent};
+    standby.seen.drbd = {.link = Link::kSyncTarget,
+                         .is_peer_primary = true,
+                         .disk = DiskState::kInconsistent,
+                         .peer_disk = DiskState::kUpToDate};
+    pass(18);
+    primary.seen.drbd.link = standby.seen.drbd.link = Link::kConnecting;
+    pass(1);
+  };
+  break_resync();
+  EXPECT_TRUE(primary.jobs.empty());
+  break_resync();
+  EXPECT_EQ(primary.last.job, Job::kDisconnect);
+  primary.seen.drbd.link = Link::kStandAlone;
+  pass(59);
+  EXPECT_TRUE(times_of(primary, Job::kConnect).empty());
+  pass(1);
   EXPECT_EQ(primary.last.job, Job::kConnect);
 }
 
