@@ -18,6 +18,15 @@ std::vector<Outage> service_outages(const Prediction& prediction) {
   return outages;
 }
 
+/// People turn maintenance on to repair such a resource.
+bool is_failed_and_left_alone(const Prediction& outcome, const std::string& id) {
+  using policy::view::Resource;
+  const auto found = std::ranges::find(outcome.before.resources, id, &Resource::id);
+  return found != outcome.before.resources.end() && !found->managed &&
+         std::ranges::count(outcome.before.failures, found->configured_id,
+                            &policy::view::Failure::resource) > 0;
+}
+
 }  // namespace
 
 std::vector<std::string> new_outages(const Prediction& outcome, const model::Snapshot& unchanged) {
@@ -26,7 +35,9 @@ std::vector<std::string> new_outages(const Prediction& outcome, const model::Sna
   if (outages.empty()) return clauses;
   const std::vector<Outage> known = service_outages(predict(unchanged));
   for (const Outage& outage : outages) {
-    if (std::ranges::count(known, outage.resource, &Outage::resource) > 0) continue;
+    if (std::ranges::count(known, outage.resource, &Outage::resource) > 0 ||
+        is_failed_and_left_alone(outcome, outage.resource))
+      continue;
     clauses.push_back(base::cat(outage.resource, " could run nowhere (", outage.reason, ")"));
   }
   return clauses;

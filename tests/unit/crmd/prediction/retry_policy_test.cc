@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 
+#include "crmd/prediction/new_outages.h"
 #include "crmd/prediction/prediction.h"
 #include "lib/model/carrier.h"
 #include "lib/model/failure_policy.h"
@@ -344,6 +345,18 @@ TEST_F(RetryPolicy, AddressWithoutACarrier_IsDown) {
   wait(0);
   EXPECT_EQ(view_.health, Health::kDown);
   EXPECT_EQ(view_.problems.at(0).resource, "ip");
+}
+
+TEST(NewOutages, LeaveOutAFailedResourceThatEntersMaintenance) {
+  const auto objections = [](const std::string& operations) {
+    policy::Cluster cluster{.resources = primitive("web"),
+                            .history_a = policy::history("web", operations)};
+    const auto unchanged = policy::plan_for(cluster);
+    cluster.properties = policy::nvpair("maintenance-mode", "true");
+    return new_outages(predict(*policy::plan_for(cluster).snapshot), *unchanged.snapshot);
+  };
+  EXPECT_THAT(objections(policy::done("web", "start", 1, 1)), IsEmpty());
+  EXPECT_EQ(objections(policy::done("web", "stop", 1)).size(), 1U);
 }
 
 TEST(ServiceHealth, IsNotDown_ForAStoppedFenceDevice) {
