@@ -24,7 +24,7 @@ base::Result<std::vector<FileInfo>> lasting_aliases(Machine& machine, const Unit
   for (const std::string& name : unit.related("Names")) {
     if (name == unit.id() || name.find('@') != std::string::npos) continue;
     const auto links = links_of_unit(machine, name);
-    if (!links) return links;
+    if (!links) return links.error();
     if (links->empty()) continue;
     aliases.push_back(
         {.path = "/usr/local/lib/systemd/system/" + name, .target = unit.value("FragmentPath")});
