@@ -152,7 +152,9 @@ class ThreeNodes(OperatedTest):
         node1.run("crm_resource", "--wait")
         self.assertEqual(node1.resources(), resources | {"added"})
         status = self.node_status("node2", node1)
-        self.assertEqual((status.get("online"), status.get("unclean")), ("false", "false"))
+        # Release 4 shows the node as pending, which crm_mon counts as online.
+        name, value = ("pending", "true") if self.level >= 6 else ("online", "false")
+        self.assertEqual((status.get(name), status.get("unclean")), (value, "false"))
 
 
 class TwoNodes(ThreeNodes):
