@@ -149,9 +149,6 @@ base::Result<Inputs> open_inputs(const cli::Call& call) {
 
 base::Result<int> run(cli::Call& call) {
   std::signal(SIGPIPE, SIG_IGN);
-  // Without a fixed value, glibc raises its thresholds after a large request. The arena of each
-  // thread then keeps that request's peak.
-  mallopt(M_MMAP_THRESHOLD, 128 << 10);
   // Each scrape has new threads, which would scatter the kept events over more and more arenas.
   mallopt(M_ARENA_MAX, 1);
   auto inputs = open_inputs(call);

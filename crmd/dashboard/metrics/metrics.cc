@@ -1,7 +1,5 @@
 #include "crmd/dashboard/metrics/metrics.h"
 
-#include <malloc.h>
-
 #include <chrono>
 #include <mutex>
 #include <utility>
@@ -58,8 +56,6 @@ Collector::Read history_reader(const std::shared_ptr<SharedText>& out) {
     if (!source) return source.error();
     auto result = series->read(**source, now);
     out->set(series->text());
-    // The read has made a temporary copy of all recent events.
-    malloc_trim(0);
     return result;
   };
 }
