@@ -150,8 +150,9 @@ void FencerDevices::monitor_device(const Operation& operation, Done done) {
 /// fencer may be away, or know the device from the configuration in any case.
 void FencerDevices::stop_device(const std::string& id, Done done) {
   started_.erase(id);
-  fencer_.remove_device(
-      id, [done = std::move(done)](const base::Result<FencerResult>&) { done(device_succeeded()); });
+  fencer_.remove_device(id, [done = std::move(done)](const base::Result<FencerResult>&) {
+    done(device_succeeded());
+  });
 }
 
 void FencerDevices::register_again() {
