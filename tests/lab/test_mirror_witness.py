@@ -85,7 +85,8 @@ class WithWitness(MirrorTest):
 
     def test_a_link_that_drops_large_packets_is_left_alone(self):
         """Each connection would stop the writes again, because only the pings pass."""
-        with mirror_network.dropping(self.site.lab, "forward", *(f"tcp {end} 7789 meta length > 1400" for end in ("sport", "dport"))):
+        large = [f"tcp {end} 7789 meta length > 1400" for end in ("sport", "dport")]
+        with mirror_network.dropping(self.site.lab, "forward", *large):
             labs.wait_until(lambda: "cs:StandAlone" in self.primary.ask("cat /proc/drbd"), SECONDS, "the primary disconnects", 2)
             self.clients.wait_for_commits()
             self.assertIn("cs:StandAlone", self.primary.ask("cat /proc/drbd"))

@@ -18,7 +18,8 @@ CORE_PARTS = [f"crmd/core/{part}" for part in
               ("wire", "interlock", "replication", "membership", "attributes", "operations", "transition")]
 
 # What the commands share, lowest first.
-COMMAND_PARTS = ["crmd/admin/change", "crmd/admin/machines", "crmd/admin/mirrors", "crmd/admin/fences", "crmd/admin/services", "crmd/admin/backups"]
+COMMAND_PARTS = ["crmd/admin/change", "crmd/admin/machines", "crmd/admin/mirrors", "crmd/admin/fences",
+                 "crmd/admin/services", "crmd/admin/backups"]
 BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native",
                   "crmd/observer/core", "crmd/observer/request.h"]
 
