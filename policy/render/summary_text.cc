@@ -42,7 +42,7 @@ std::vector<std::string> summary_text(const std::vector<SummaryLine>& summary) {
       continue;
     }
     texts.push_back(base::cat(padded_label(line.verb, 8), "   ",
-                              padded(line.subject, subject_width), "   ( ",
+                              padded_label(line.subject, subject_width), "   ( ",
                               right_aligned(line.details, details_width), " )", cause_text(line)));
   }
   return texts;
