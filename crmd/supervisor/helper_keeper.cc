@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/process/pidfd.h"
 #include "lib/process/spawn.h"
 
 namespace systole::supervisor {
@@ -31,7 +31,7 @@ HelperKeeper::HelperKeeper(daemon::EventLoop& loop, Helper helper, ChildOptions 
 
 HelperKeeper::~HelperKeeper() {
   if (!pid_) return;
-  const process::UniqueFd handle(static_cast<int>(syscall(SYS_pidfd_open, *pid_, 0)));
+  const process::UniqueFd handle = process::open_pidfd(*pid_);
   kill(*pid_, SIGTERM);
   pollfd ended{handle.get(), POLLIN, 0};
   // Its files survive a kill, and the other nodes have the same data.

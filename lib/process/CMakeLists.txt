@@ -8,6 +8,7 @@ systole_library(lib_process_child
     descriptor_limit.cc
     file.cc
     find_program.cc
+    pidfd.cc
     private_folder.cc
     process_group.cc
     processor.cc

@@ -17,6 +17,7 @@
 #include <utility>
 #include "agents/native/filesystem/proc.h"
 #include "lib/base/strings.h"
+#include "lib/process/pidfd.h"
 
 namespace systole::native::filesystem {
 namespace {
@@ -48,10 +49,6 @@ constexpr unsigned long kOpenSocketFile = SIOCPROTOPRIVATE;
 /// PIDFD_THREAD of Linux 6.9.
 constexpr int kThreadPidfd = O_EXCL;
 
-process::UniqueFd pidfd_of(pid_t pid, int flags) {
-  return process::UniqueFd(static_cast<int>(syscall(SYS_pidfd_open, pid, flags)));
-}
-
 bool is_unix_socket(const std::string& link) {
   std::array<char, 32> protocol{};
   return getxattr(link.c_str(), "system.sockprotoname", protocol.data(), protocol.size() - 1) > 0 &&
@@ -62,10 +59,9 @@ bool is_unix_socket(const std::string& link) {
 /// text that was given to bind(), and the socket diagnostics have only the device.
 process::UniqueFd file_of_socket(pid_t pid, pid_t thread, int descriptor, const std::string& link) {
   if (!is_unix_socket(link)) return {};
-  process::UniqueFd owner = pidfd_of(thread, kThreadPidfd);
-  if (!owner) owner = pidfd_of(pid, 0);
-  const process::UniqueFd socket(
-      static_cast<int>(syscall(SYS_pidfd_getfd, owner.get(), descriptor, 0)));
+  process::UniqueFd owner = process::open_pidfd(thread, kThreadPidfd);
+  if (!owner) owner = process::open_pidfd(pid);
+  const process::UniqueFd socket = process::duplicate_from(owner, descriptor);
   // The request means something else to other files, and the descriptor may have changed.
   if (!socket || !is_unix_socket(base::cat("/proc/self/fd/", socket.get()))) return {};
   return process::UniqueFd(ioctl(socket.get(), kOpenSocketFile));
@@ -208,7 +204,7 @@ std::vector<User> find_users(const Wanted& wanted) {
 }
 
 void send_signal(const User& user, int signal) {
-  const process::UniqueFd handle = pidfd_of(user.pid, 0);
+  const process::UniqueFd handle = process::open_pidfd(user.pid);
   if (start_time_of(user.pid) != user.start_time) return;
   if (handle) {
     syscall(SYS_pidfd_send_signal, handle.get(), signal, nullptr, 0);

@@ -1,6 +1,7 @@
 // The observer against the real kernel. Each test has an empty /opt in a private mount namespace.
 
 #include <gmock/gmock.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/xattr.h>
@@ -14,8 +15,10 @@
 #include "crmd/observer/node/host_name.h"
 #include "crmd/observer/node/inspection.h"
 #include "crmd/observer/node/open_events.h"
+#include "crmd/observer/node/processes.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "lib/process/unique_fd.h"
 
 namespace systole::observer {
 namespace {
@@ -61,6 +64,17 @@ class ObservedNode : public testing::Test {
   Memory memory;
   Memory standby_memory;
 };
+
+TEST(ObservedSocket, IgnoresTheDestinationUntilItAsksForIt) {
+  const process::UniqueFd udp(socket(AF_INET, SOCK_DGRAM, 0));
+  const process::UniqueFd tcp(socket(AF_INET, SOCK_STREAM, 0));
+  EXPECT_TRUE(ignores_destination(getpid(), udp.get()));
+  EXPECT_FALSE(ignores_destination(getpid(), tcp.get()));
+  EXPECT_FALSE(ignores_destination(getpid(), -1));
+  const int on = 1;
+  ASSERT_EQ(setsockopt(udp.get(), IPPROTO_IP, IP_PKTINFO, &on, sizeof on), 0);
+  EXPECT_FALSE(ignores_destination(getpid(), udp.get()));
+}
 
 TEST_F(ObservedNode, FollowsACertificateThroughItsLink) {
   write("/opt/app/app.conf", "cert /opt/live/cert.pem\n");
