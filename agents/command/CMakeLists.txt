@@ -3,4 +3,4 @@ systole_library(agents_command SOURCES check_result.cc shell.cc state_file.cc DE
 systole_native_agent(agents_command_check AGENT check SOURCES check.cc DEPS agents_command STATIC_RUNTIME)
 systole_native_agent(agents_command_hooks AGENT hooks SOURCES hooks.cc vrrp_role.cc DEPS agents_command lib_netlink STATIC_RUNTIME)
 systole_native_agent(agents_command_route AGENT route SOURCES route.cc DEPS agents_command STATIC_RUNTIME)
-systole_native_agent(agents_command_script AGENT script SOURCES auto_status.cc script.cc DEPS agents_command STATIC_RUNTIME)
+systole_native_agent(agents_command_script AGENT script SOURCES auto_status.cc script.cc DEPS agents_command lib_ocf_init_script STATIC_RUNTIME)

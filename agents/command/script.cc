@@ -12,6 +12,7 @@
 #include "agents/native/common/agent.h"
 #include "lib/base/log.h"
 #include "lib/base/shell_quote.h"
+#include "lib/ocf/init_script.h"
 
 namespace systole::command {
 namespace {
@@ -116,7 +117,13 @@ Outcome service_state(const Call& call, Shell& shell) {
     return state == State::kStarted ? Outcome{}
                                     : Outcome{Exit::kGeneric, "The start did not finish"};
   }
-  const Line line = line_for(call, "monitor_cmd", "status");
+  Line line = line_for(call, "monitor_cmd", "status");
+  if (line.parameter == "script" && status_style(call) == "lsb" &&
+      ocf::needs_own_status(script_path(call))) {
+    line.text = base::cat("set -- ", call.text("arguments"), "\nexec sh -c ",
+                          base::shell_quote(ocf::kBothStatuses), " ",
+                          base::shell_quote(script_path(call)), " \"$@\"");
+  }
   return state_from(call, line, shell.run(line.text));
 }
 

@@ -11,5 +11,7 @@ systole_library(lib_ocf
     service_metadata.cc
     stonith_plugin.cc
     unit_name.cc
-  DEPS lib_base lib_model lib_xml lib_process
+  DEPS lib_base lib_model lib_xml lib_process lib_ocf_init_script
 )
+# For small programs.
+systole_library(lib_ocf_init_script SOURCES init_script.cc DEPS lib_process_child)

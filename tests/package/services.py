@@ -125,6 +125,22 @@ def init_script(site: rack.Rack) -> None:
     first.run(f"systemctl disable legacy && systole service remove legacy {FORCED}")
 
 
+def redirected_init_script(site: rack.Rack) -> None:
+    """Debian's scripts pass `status` to systemd, which does not notice the end of the daemon."""
+    first = site.nodes[0]
+    script = INIT_SCRIPT.replace("case $1 in\n", ". /lib/lsb/init-functions\ncase $1 in\n"
+                                 "status) status_of_proc -p /run/legacy.pid /bin/sleep legacy ;;\n")
+    for node in site.nodes:
+        node.root.file("/etc/init.d/legacy").write_text(script)
+        node.run("systemctl daemon-reload")
+    for agent in ("lsb:legacy", "ocf:systole:script,script=legacy"):
+        expect_exit(first, f"systole service add legacy --agent {agent} --prefer node1 {FORCED}", 0)
+        first.run(f"systole set legacy monitor.interval=2s {FORCED} && kill -KILL $(cat /run/legacy.pid)")
+        founding.expect_status(first, "Failed Resource Actions")
+        first.run("crm_resource --wait --timeout 60s && grep --quiet sleep /proc/$(cat /run/legacy.pid)/cmdline")
+        first.run(f"systole service remove legacy {FORCED}")
+
+
 def worker(site: rack.Rack) -> None:
     """systemd restarts a unit that ends by design, and the member after it runs on. A crash is still the cluster's matter."""
     first = site.nodes[0]
@@ -174,7 +190,7 @@ def shipped_units(lab: scenarios.Lab) -> None:
     """Only the cluster starts the members of a service."""
     with rack.new_rack(lab, 2, "postgresql e2fsprogs") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (umbrella, triggers, fstab, init_script, alias, untested_agent, worker):
+        for part in (umbrella, triggers, fstab, init_script, redirected_init_script, alias, untested_agent, worker):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
 

@@ -17,6 +17,7 @@
 #include "lib/base/strings.h"
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
+#include "lib/ocf/init_script.h"
 #include "lib/process/process_group.h"
 #include "lib/process/spawn.h"
 
@@ -47,6 +48,14 @@ std::vector<std::string> environment_of(const StartAgent& start,
     request.parameters.emplace_back(each.name, each.value);
   }
   return ocf::ocf_environment(request, settings.environment);
+}
+
+std::vector<std::string> command_line_of(const StartAgent& start, const std::string& path) {
+  if (start.agent.standard != "lsb") return {path, start.operation.action};
+  const std::string action(ocf::lsb_action(start.operation.action));
+  if (action == "status" && ocf::needs_own_status(path))
+    return {"/bin/sh", "-c", std::string(ocf::kBothStatuses), path};
+  return {path, action};
 }
 
 bool has_program(const Agent& agent) {
@@ -181,11 +190,11 @@ base::Result<pid_t> AgentRunner::start_keeper(const StartAgent& start, const std
   if (!file) return {Errc::kBusy, file.error().message};
   const process::UniqueFd null(open("/dev/null", O_RDWR | O_CLOEXEC));
   if (!null) return {Errc::kBusy, base::cat("cannot open /dev/null: ", strerror(errno))};
-  const std::string action(start.agent.standard == "lsb" ? ocf::lsb_action(start.operation.action)
-                                                         : start.operation.action);
+  std::vector<std::string> argv = command_line_of(start, path);
+  argv.insert(argv.begin(), {settings_.keeper_path, base::cat(start.operation.timeout.count()),
+                             base::cat(settings_.grace.count())});
   const process::Command keeper{
-      .argv = {settings_.keeper_path, base::cat(start.operation.timeout.count()),
-               base::cat(settings_.grace.count()), path, action},
+      .argv = std::move(argv),
       .environment = environment_of(start, settings_),
       .directory = settings_.working_directory,
       .umask = kAgentUmask,
