@@ -79,8 +79,9 @@ base::Result<std::string> read_metadata_text(const AgentName& agent,
 
 base::Result<void> fetch_metadata(process::Runner& runner, const AgentName& agent,
                                   const std::vector<std::string>& inherited,
-                                  std::function<void(base::Result<Metadata>)> done) {
-  const base::Result<process::Command> command = metadata_command(agent, inherited);
+                                  std::function<void(base::Result<Metadata>)> done,
+                                  const AgentRoots& roots) {
+  const base::Result<process::Command> command = metadata_command(agent, inherited, roots);
   if (!command) return command.error();
   const auto run = runner.start(*command, metadata_limits(),
                                 [agent, done = std::move(done)](const process::Outcome& outcome) {

@@ -37,6 +37,7 @@ base::Result<std::string> read_metadata_text(const AgentName& agent,
 /// error is returned.
 base::Result<void> fetch_metadata(process::Runner& runner, const AgentName& agent,
                                   const std::vector<std::string>& inherited,
-                                  std::function<void(base::Result<Metadata>)> done);
+                                  std::function<void(base::Result<Metadata>)> done,
+                                  const AgentRoots& roots = {});
 
 }  // namespace systole::ocf

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "crmd/core/wire/operation.h"
@@ -18,15 +19,17 @@ class EventLoop;
 
 namespace systole::crmd {
 
-/// What the agents on this node say of themselves. Each agent's metadata is asked for once, beside
-/// the event loop.
+/// What the agents on this node say of themselves. The metadata is asked for beside the event loop,
+/// once for each version of the agent's file.
 class AgentCatalogue {
  public:
   using Known = std::function<void(const std::optional<AgentTraits>&)>;
 
-  explicit AgentCatalogue(daemon::EventLoop& loop) : runner_(loop) {}
+  explicit AgentCatalogue(daemon::EventLoop& loop, ocf::AgentRoots roots = {})
+      : runner_(loop), roots_(std::move(roots)) {}
 
-  /// Begins to ask when the agent's traits are not known; one that could not tell is asked again.
+  /// Begins to ask if the agent's traits are not known, or if its file has changed. An agent that
+  /// could not tell is asked again.
   void prefetch(const ocf::AgentName& agent);
 
   /// Calls `known` with the agent's traits, now or later, in the order of the calls for one agent;
@@ -37,12 +40,14 @@ class AgentCatalogue {
   struct Entry {
     bool asking = false;
     std::optional<AgentTraits> traits;
+    std::string version;  ///< of the file that has given `traits`
     std::vector<Known> waiting;
   };
 
   void answered(const std::string& name, const base::Result<ocf::Metadata>& metadata);
 
   process::Runner runner_;
+  ocf::AgentRoots roots_;
   std::map<std::string, Entry> entries_;  ///< by "standard:provider:type"
 };
 

@@ -8,6 +8,7 @@ systole_test(crmd_shell_test
     endpoints/controller_protocol_test.cc
     daemon_metadata_test.cc
     endpoints/endpoints_test.cc
+    adapters/agent_catalogue_test.cc
     adapters/group_views_test.cc
     identity_test.cc
     storage/persistence_test.cc
