@@ -35,6 +35,26 @@ def failed_commit(site: rack.Rack) -> None:
     expect_running(site, "shop", 2)
 
 
+def failed_commit_with_settings(site: rack.Rack) -> None:
+    """The standby's unit starts again with its own settings, and not with those that the command had copied."""
+    first, second = site.nodes
+    for node in site.nodes:
+        node.root.file("/etc/systemd/system/queue.service").write_text(
+            "[Service]\nEnvironmentFile=-/etc/default/queue\nExecStart=/bin/sh -c 'echo job=$JOB >/run/job; exec sleep infinity'\n"
+            "ExecStop=-/bin/sh /root/intrude\n")
+    first.root.file("/etc/default/queue").write_text("JOB=mail\n")
+    for node in site.nodes:
+        node.run("systemctl start queue")
+    first.root.file("/root/intrude").write_text(
+        """cibadmin -C -o resources -X '<template id="queue" class="lsb" type="queue"/>'; rm /root/intrude""")
+    expect_exit(first, f"systole service add queue --unit queue {FORCED}", 1, "Copying the settings to node2", "as they were")
+    expect_exit(first, "systemctl is-active queue && grep -x job=mail /run/job", 0)
+    expect_exit(second, "systemctl is-active queue && grep -x job= /run/job", 0)
+    for node in site.nodes:
+        node.run("systemctl stop queue")
+    first.run("""cibadmin -D -X '<template id="queue"/>'""")
+
+
 def lost_race(site: rack.Rack) -> None:
     """Somebody else makes the unit a resource while it stops. Taking the steps back would run it twice."""
     first = site.nodes[0]
@@ -91,6 +111,6 @@ def keep_services_as_values(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, "nginx") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (failed_commit, lost_race, services_file, needed_files, pruning):
+        for part in (failed_commit, failed_commit_with_settings, lost_race, services_file, needed_files, pruning):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")

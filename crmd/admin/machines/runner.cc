@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <utility>
@@ -86,6 +87,7 @@ base::Result<void> Runner::run_before_commit(const Steps& steps) {
 base::Error Runner::take_back(base::Error error) {
   if (reversible_.empty()) return error;
   say("Taking the steps back.");
+  std::ranges::stable_partition(reversible_, &Step::is_taken_back_last);
   // A lost machine must not keep the others from getting their services back.
   for (Steps steps = std::exchange(reversible_, {}); !steps.empty(); steps.pop_back()) {
     const auto done = steps.back().take_back();

@@ -23,6 +23,9 @@ struct Step {
   /// If this step cannot be taken back, the steps before it stay too, because they need its result
   /// undone.
   bool protects_earlier_steps = false;
+  /// It is taken back after the steps before it too, because it starts a program that must find
+  /// their work undone.
+  bool is_taken_back_last = false;
   /// Instead of all the above: returns steps that can be planned only when the earlier ones have
   /// run.
   std::function<base::Result<std::vector<Step>>()> plan{};

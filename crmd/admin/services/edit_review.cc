@@ -79,7 +79,11 @@ base::Result<void> EditReview::examine(const change::Preview& preview) {
 machines::Steps EditReview::steps() const {
   machines::Steps all = work_.settings;
   machines::append(all, work_.preparations);
-  machines::append(all, work_.interruptions);
+  for (machines::Step step : work_.interruptions) {
+    // With the settings that were copied to it, the standby would run a second copy of the service.
+    step.is_taken_back_last = true;
+    all.push_back(std::move(step));
+  }
   if (!all.empty()) machines::append(all, work_.restorations);
   machines::append(all, work_.data_moves);
   return all;
