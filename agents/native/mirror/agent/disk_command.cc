@@ -44,6 +44,19 @@ base::Result<void> attach_disk(const std::string& mirror) {
   return attached ? base::Result<void>() : attached.error();
 }
 
+/// `drbdadm invalidate` keeps the generation ids, and DRBD refuses a peer as unrelated if three
+/// resyncs lie between them. The ids of a new disk fit every peer. DRBD must be disconnected.
+base::Result<void> invalidate_copy(const std::string& mirror) {
+  constexpr const char* kJustCreated = "0000000000000004:0:0:0:0:0:0:0:0:0";
+  base::Result<std::string> done = run_tool({"drbdadm", "detach", mirror}, kDiskToolTimeout);
+  if (done) done = run_tool({"drbdadm", "apply-al", mirror}, kDiskToolTimeout);
+  if (done) {
+    done = run_tool({"drbdadm", "--", "--force", kJustCreated, "set-gi", mirror + "/0"},
+                    kDiskToolTimeout);
+  }
+  return done ? attach_disk(mirror) : done.error();
+}
+
 /// There are four words, of which the last ones may be empty.
 base::Result<void> run_for_mirror(const std::vector<std::string>& words) {
   const std::string& verb = words[0];
@@ -52,6 +65,7 @@ base::Result<void> run_for_mirror(const std::vector<std::string>& words) {
   if (verb == "find") return prepare_disk(mirror);
   if (verb == "check-old") return visit_resource(verb, mirror);
   if (verb == "attach") return attach_disk(mirror);
+  if (verb == "invalidate") return invalidate_copy(mirror);
   auto disk = OwnDisk::open(mirror);
   if (!disk) return disk.error();
   if (verb == "reserve") return disk->reserve(words[2]);

@@ -16,6 +16,7 @@ base::Result<void> prepare_disk(const std::string& mirror);
 ///
 ///     find MIRROR                 prepare_disk()
 ///     attach MIRROR               the same, and attaches it
+///     invalidate MIRROR           gives the attached copy up, so that it gets all data again
 ///     check MIRROR [PEER PATH]    OwnDisk::check(); also notes the name of the peer's disk
 ///     check-old MIRROR            the same, but only for a mirror of release 0.4
 ///     show MIRROR [PATH]          prints DiskFacts

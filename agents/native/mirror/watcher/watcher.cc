@@ -55,7 +55,7 @@ std::vector<std::string> command_for(Job job, const std::string& mirror) {
     case Job::kOutdate:
       return {"drbdadm", "outdate", mirror};
     case Job::kInvalidate:
-      return {"drbdadm", "invalidate", mirror};
+      return {std::string(kProgramPath), "disk", "invalidate", mirror};
     case Job::kVerify:
       return {"drbdadm", "--", "--start=0", "verify", mirror};
     case Job::kNone:

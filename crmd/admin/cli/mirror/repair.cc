@@ -195,7 +195,18 @@ class Repair {
     static_cast<void>(mirrors::drbdadm(target_, name_, {"disconnect"}));
     base::Result<void> done = mirrors::drbdadm(target_, name_, {"connect", "--discard-my-data"});
     if (done) done = mirrors::bring_up(*keeper_, name_);
-    return done ? mirrors::await_connection(target_, name_) : done;
+    if (!done) return done;
+    done = mirrors::await_connection(target_, name_);
+    if (done || !is_refused_by_current_keeper()) return done;
+    // DRBD cannot discard the changes of a copy that is too old to have a common generation.
+    done = mirrors::tell_about_disk(target_, {"invalidate", name_});
+    return done ? connect_both() : done;
+  }
+
+  /// A link that is merely down would leave the target waiting for a connection.
+  bool is_refused_by_current_keeper() const {
+    return mirrors::read_drbd_state(target_, name_).value_or({}).connection == "StandAlone" &&
+           mirrors::read_drbd_state(*keeper_, name_).value_or({}).disk == "UpToDate";
   }
 
   /// A start without a disk has failed, and the cluster would wait before it tries again.
@@ -289,6 +300,10 @@ class Repair {
     // The agents connect the copies when both have a disk.
     if (!has_source_)
       return state_.role.empty() ? base::Result<void>() : mirrors::bring_up(target_, name_);
+    return connect_both();
+  }
+
+  base::Result<void> connect_both() {
     base::Result<void> done = mirrors::bring_up(*keeper_, name_);
     if (done) done = mirrors::bring_up(target_, name_);
     return done ? mirrors::await_connection(target_, name_) : done;
