@@ -28,6 +28,22 @@ struct IdDifferences {
   std::vector<std::string> commands;  ///< for the peer
 };
 
+/// With the home and the shell that the user has on `source`, because a login depends on them.
+std::string add_user_command(machines::Machine& source, std::string_view user) {
+  const std::string entry = source.run({{"getent", "passwd", std::string(user)}}).value_or("");
+  std::string command = "useradd --system --no-user-group ";
+  // The home and the shell are the last two fields.
+  std::string_view line = base::trim(entry);
+  for (const std::string_view option : {"--shell ", "--home-dir "}) {
+    const std::size_t colon = line.rfind(':');
+    if (colon == std::string_view::npos) break;
+    if (const std::string_view path = line.substr(colon + 1); path.starts_with('/'))
+      command += base::cat(option, base::shell_quote(path), " ");
+    line = line.substr(0, colon);
+  }
+  return command + base::shell_quote(user);
+}
+
 /// `owner` is "passwd ID NAME" or "group ID NAME".
 base::Result<void> compare_id(machines::Machine& source, machines::Machine& peer,
                               const std::vector<std::string_view>& owner, IdDifferences& found) {
@@ -43,8 +59,7 @@ base::Result<void> compare_id(machines::Machine& source, machines::Machine& peer
   found.clauses.push_back(base::cat(
       "the ", kind, " ", owner[2], " has the id ", owner[1], " on ", source.name(), ", but ",
       exists ? base::cat("the id ", fields[2]) : "does not exist", " on ", peer.name()));
-  if (kind == "user" && !exists)
-    found.commands.push_back("useradd --system --no-user-group " + name);
+  if (kind == "user" && !exists) found.commands.push_back(add_user_command(source, owner[2]));
   found.commands.push_back(
       base::cat("/usr/share/systole/set-id --restart-units ", kind, " ", name, " ", owner[1]));
   return {};

@@ -15,6 +15,10 @@ std::string add_group_command(const std::string& group) {
   return "groupadd --force --system " + shell_quote(group);
 }
 
+bool has_shell(const User& user) {
+  return !user.shell.ends_with("/nologin") && !user.shell.ends_with("/false");
+}
+
 /// All differences of the user and the group with one name, which make one finding.
 class AccountComparison {
  public:
@@ -88,6 +92,9 @@ class AccountComparison {
     }
     for (const std::string& group : groups_only_of(found, needed))
       note("is also in the group " + group, cat("gpasswd -d ", word_, " ", shell_quote(group)));
+    // A system account such as git logs in with a key from its home.
+    const bool owns_files = !needed.id.empty();
+    if (needed.is_person || (owns_files && has_shell(needed))) compare_session(needed, found);
     if (needed.is_person) compare_login(needed, found);
   }
 
@@ -104,14 +111,14 @@ class AccountComparison {
     return groups;
   }
 
-  void compare_login(const User& needed, const User& found) {
-    const auto has_shell = [](const User& user) {
-      return !user.shell.ends_with("/nologin") && !user.shell.ends_with("/false");
-    };
+  void compare_session(const User& needed, const User& found) {
     if (needed.home != found.home)
       note("has another home directory", cat("usermod -d ", shell_quote(needed.home), " ", word_));
     if (has_shell(needed) != has_shell(found))
       note("has another shell", cat("usermod -s ", shell_quote(needed.shell), " ", word_));
+  }
+
+  void compare_login(const User& needed, const User& found) {
     if (needed.expiry != found.expiry) {
       note("has another expiry date",
            cat("chage -E ", needed.expiry.empty() ? "-1" : shell_quote(needed.expiry), " ", word_));

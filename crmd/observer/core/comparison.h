@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "crmd/observer/core/memory.h"
 #include "crmd/observer/core/profile.h"
 #include "crmd/observer/core/service.h"
 
@@ -38,12 +39,17 @@ std::optional<model::ReadinessFinding> find_missing_owner(const NodePair& pair,
 
 /// Data that a service keeps on its node.
 struct LocalData {
-  enum class Kind : std::uint8_t { kDirectory, kFile, kVolume, kGuestDisk };
+  enum class Kind : std::uint8_t { kDirectory, kFile, kVolume, kGuestDisk, kNamedAfterHost };
 
   Kind kind = Kind::kDirectory;
   std::string path;
   std::string detail{};  ///< a file in the directory, the container, or the guest
 };
+
+/// The folder on a mount of the service in which it writes, and whose name binds it to this host.
+/// Erlang's servers name theirs like "rabbit@host", and begin with an empty one on another host.
+std::optional<LocalData> find_data_named_after(std::string_view host, const Service& service,
+                                               const Usage& usage);
 
 /// The findings that hold for every standby. `listeners` are all those of the service.
 model::ReadinessFindings judge_serving_node(const Service& service, const Profile& profile,

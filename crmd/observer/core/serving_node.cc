@@ -61,6 +61,12 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
                          data.detail, ", which would stay on ", node);
       finding.repair = move_volumes_command(service, mount);
       break;
+    case LocalData::Kind::kNamedAfterHost:
+      finding.text =
+          cat(service.name, " keeps data in ", data.path, ", which is named after ", node,
+              " and would not be used on another node; give the application a fixed "
+              "node name, such as NODENAME=rabbit@localhost for RabbitMQ");
+      break;
     case LocalData::Kind::kGuestDisk:
       if (mount.empty()) break;
       finding.repair =
@@ -124,6 +130,22 @@ std::string rebind_command(const Service& service, const std::string& address,
         shell_quote(service.name), " && systole restart ", shell_quote(service.name));
   }
   return "";
+}
+
+std::optional<LocalData> find_data_named_after(std::string_view host, const Service& service,
+                                               const Usage& usage) {
+  const std::string mark = cat("@", host.substr(0, host.find('.')));
+  if (mark == "@localhost") return std::nullopt;
+  for (const std::string& mount : service.names_of(Member::Kind::kMount)) {
+    for (const auto& each : usage.written) {
+      const std::string& path = each.first;
+      if (!lies_in(path, mount)) continue;
+      const std::size_t end = std::min(path.find(mark + "/"), path.find(cat("@", host, "/")));
+      if (end == std::string::npos) continue;
+      return LocalData{LocalData::Kind::kNamedAfterHost, path.substr(0, path.find('/', end))};
+    }
+  }
+  return std::nullopt;
 }
 
 model::ReadinessFindings judge_serving_node(const Service& service, const Profile& profile,

@@ -33,10 +33,14 @@ bool have_same_short_name(std::string_view one, std::string_view other) {
 
 }  // namespace
 
-std::optional<model::ReadinessFinding> probe_host_name(const std::string& node) {
+std::string own_host_name() {
   utsname machine{};
   uname(&machine);
-  const std::string name = machine.nodename;
+  return machine.nodename;
+}
+
+std::optional<model::ReadinessFinding> probe_host_name(const std::string& node) {
+  const std::string name = own_host_name();
   std::error_code error;
   for (std::filesystem::directory_iterator entry(mirror::kResourceFolder, error), end;
        !error && entry != end; entry.increment(error)) {

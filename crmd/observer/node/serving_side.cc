@@ -2,6 +2,7 @@
 
 #include "crmd/observer/core/paths.h"
 #include "crmd/observer/node/engines.h"
+#include "crmd/observer/node/host_name.h"
 #include "crmd/observer/node/inspection.h"
 #include "crmd/observer/node/owners.h"
 #include "lib/base/strings.h"
@@ -25,7 +26,8 @@ class Profiler {
         files_(survey, memory.usage, profile_.needs),
         description_{profile_.needs, files_} {}
 
-  Profile run(Caller caller) && {
+  Profile run(Caller caller, const std::optional<LocalData>& on_mount) && {
+    if (on_mount) description_.local_data.push_back(*on_mount);
     for (const std::string& path : service_.paths) files_.add_demanded(path);
     for (const Member& member : service_.members) describe_member(member, caller);
     describe_usage();
@@ -283,8 +285,10 @@ Profile describe_service(Survey& survey, const Service& service, Caller caller, 
       sample_processes(survey.processes_of(owner), member.id, sample);
   }
   memory.usage = std::exchange(sample.usage, {});
+  // The files on the mounts are known only until they are forgotten below.
+  const auto on_mount = find_data_named_after(own_host_name(), service, memory.usage);
   forget_obsolete(survey, service, memory.usage);
-  return Profiler(survey, service, memory, std::move(sample)).run(caller);
+  return Profiler(survey, service, memory, std::move(sample)).run(caller, on_mount);
 }
 
 }  // namespace systole::observer

@@ -180,6 +180,26 @@ TEST_F(StandbyComparison, FindsDataOutside_OnlyIfTheServiceHasAMount) {
   EXPECT_THAT(judge_serving_node(service, profile, data, {}), IsEmpty());
 }
 
+TEST_F(StandbyComparison, FindsAFolderOfDataThatIsNamedAfterTheHost) {
+  Usage usage;
+  for (const char* path : {"/srv/mail/ann/cur/1.M2.a", "/srv/mail/ann@a.example.net/index",
+                           "/srv/mq/rabbit@localhost/0.rdq", "/var/lib/mq/rabbit@a/0.rdq"})
+    usage.note(path, Access::kWrite, "u");
+  EXPECT_FALSE(find_data_named_after("a.example.org", service, usage));
+  usage.note("/srv/mq/rabbit@a/stores/0.rdq", Access::kWrite, "u");
+  const auto found = find_data_named_after("a.example.org", service, usage);
+  ASSERT_TRUE(found);
+  EXPECT_THAT(lines(judge_serving_node(service, profile, {*found}, {})),
+              ElementsAre(HasSubstr("data-outside:/srv/mq/rabbit@a a")));
+}
+
+TEST_F(StandbyComparison, ComparesTheHomeOfASystemAccount_IfItOwnsFilesAndHasAShell) {
+  set_accounts({"git:x:997:0::/var/lib/git:/bin/sh\ndb:x:101:0::/var/db:/bin/false\n", "", ""},
+               {"git:x:997:0::/home/git:/bin/sh\ndb:x:101:0::/home/db:/bin/sh\n", "", ""},
+               {.owning_users = {101, 997}});
+  EXPECT_THAT(findings(), ElementsAre("account-differs:git b usermod -d /var/lib/git git"));
+}
+
 TEST_F(StandbyComparison, FindsAServiceThatListensOnlyElsewhere) {
   EXPECT_THAT(lines(judge_serving_node(service, profile, {}, {{"80/tcp", "127.0.0.1"}})),
               ElementsAre(HasSubstr("not-listening:10.0.0.9")));
