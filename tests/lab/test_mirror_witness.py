@@ -49,6 +49,38 @@ class WithWitness(MirrorTest):
         self.site.place(self.standby)
         self.assert_whole()
 
+    def outlive_snapshot(self):
+        """Returns the folder with a snapshot of the standby whose generation DRBD has forgotten. The standby is off."""
+        folder = self.site.lab.directory / "snapshot"
+        self.standby.run("sync")
+        with self.standby.paused():
+            copy_disks(self.standby.directory, folder)
+        for _ in range(4):
+            before = self.count_of(self.primary)
+            self.primary.run("drbdadm disconnect db", timeout=SECONDS)
+            self.assert_whole()
+            labs.wait_until(lambda old=before: self.count_of(self.primary) != old, SECONDS, "the counts grow", 2)
+        self.standby.kill()
+        return folder
+
+    def test_an_old_snapshot_gets_all_data(self):
+        """DRBD takes the two copies for unrelated."""
+        copy_disks(self.outlive_snapshot(), self.standby.directory)
+        self.standby.start()
+        self.assert_whole()
+        self.site.place(self.standby)
+        self.assert_whole()
+
+    def test_an_old_snapshot_that_nobody_notices_is_discarded(self):
+        """Only the mirror's disk returns."""
+        labs.run("cp", "--sparse=always", self.outlive_snapshot() / "own.img", self.standby.directory)
+        self.standby.start()
+        labs.wait_until(lambda: "Unrelated data" in self.standby.ask("dmesg"), SECONDS, "DRBD refuses the copy", 2)
+        self.systole(self.primary, f"mirror discard db {self.standby.name} --yes --allow-interruption")
+        self.assert_whole()
+        self.site.place(self.standby)
+        self.assert_whole()
+
     def test_a_primary_from_a_snapshot_overwrites_nothing(self):
         """Both nodes boot together, so DRBD would copy from the one that was primary."""
         self.return_to_snapshot(self.primary)
@@ -58,6 +90,16 @@ class WithWitness(MirrorTest):
         self.assert_whole()
         self.site.place(self.primary)
         self.assert_whole()
+
+    def test_a_mirror_leaves_the_clients_network_for_a_second_link(self):
+        """It returns when that link is removed."""
+        for node in self.site.nodes:
+            node.run(f"ip address add 10.97.0.{node.number}/24 dev eth0")
+        for command, network in (("add node1=10.97.0.1 node2=10.97.0.2", "10.97.0."), ("remove 1", "10.99.0.")):
+            self.systole(self.standby, f"cluster link {command}", "Connecting the mirror db")
+            self.assert_whole()
+            connections = self.primary.ask("ss -Htn state established '( sport = 7789 or dport = 7789 )'")
+            self.assertEqual(connections.count(network), 4, connections)
 
     def test_a_read_only_standby_is_reported(self):
         """Its Corosync would exit during a failover, because it cannot store the new ring."""

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <list>
 #include <map>
+#include <set>
 #include "crmd/admin/mirrors/drbd.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
@@ -31,9 +32,11 @@ base::Result<void> reconnect_mirror(const std::string& name,
 
 }  // namespace
 
-base::Result<machines::Steps> plan_new_address(const std::vector<machines::Machine*>& nodes,
-                                               const std::string& from, const std::string& to) {
+base::Result<machines::Steps> plan_new_addresses(
+    const std::vector<machines::Machine*>& nodes,
+    const std::map<std::string, std::string>& changes) {
   machines::Steps steps;
+  std::map<std::string, std::set<std::string>> new_addresses;  // by mirror
   std::map<std::string, std::vector<machines::Machine*>> ends;
   for (machines::Machine* node : nodes) {
     const auto files = node->list("/etc/drbd.d", machines::Depth::kTree);
@@ -44,8 +47,14 @@ base::Result<machines::Steps> plan_new_address(const std::vector<machines::Machi
         continue;
       const auto present = node->read(file.path);
       if (!present) return present.error();
-      const std::string text = with_address(present->value_or(""), from, to);
-      if (!has_address(text, to)) continue;
+      std::string text = present->value_or("");
+      std::set<std::string> found;
+      for (const auto& [from, to] : changes) {
+        text = with_address(std::move(text), from, to);
+        if (has_address(text, to)) found.insert(to);
+      }
+      if (found.empty()) continue;
+      new_addresses[name].merge(found);
       steps.push_back(machines::write_step(
           base::cat("Writing ", file.path, " on ", node->name(), "."), *node, file, text));
       if (!disk_in(text, node->name()).empty()) ends[name].push_back(node);
@@ -53,9 +62,10 @@ base::Result<machines::Steps> plan_new_address(const std::vector<machines::Machi
   }
   steps.reserve(steps.size() + ends.size());
   for (const auto& mirror : ends) {
-    steps.push_back(
-        {.description = base::cat("Connecting the mirror ", mirror.first, " over ", to, "."),
-         .run = [mirror] { return reconnect_mirror(mirror.first, mirror.second); }});
+    const std::set<std::string>& over = new_addresses[mirror.first];
+    steps.push_back({.description = base::cat("Connecting the mirror ", mirror.first, " over ",
+                                              base::join({over.begin(), over.end()}, " and "), "."),
+                     .run = [mirror] { return reconnect_mirror(mirror.first, mirror.second); }});
   }
   return steps;
 }

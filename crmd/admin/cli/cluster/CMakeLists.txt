@@ -9,6 +9,7 @@ systole_library(crmd_admin_cli_cluster
     link_state.cc
     links.cc
     membership.cc
+    mirror_links.cc
     new_conf.cc
     quorum_device.cc
     rekey.cc

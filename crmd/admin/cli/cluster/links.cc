@@ -4,11 +4,13 @@
 
 #include "crmd/admin/change/application.h"
 #include "crmd/admin/cli/cluster/actions.h"
+#include "crmd/admin/cli/cluster/mirror_links.h"
 #include "crmd/admin/cli/cluster/new_conf.h"
 #include "crmd/admin/machines/new_node.h"
 
 #include "crmd/admin/cli/cluster/link_state.h"
 #include "crmd/admin/machines/timeouts.h"
+#include "crmd/observer/request.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -87,8 +89,15 @@ base::Result<std::optional<int>> publish_links(const Invocation& invocation,
   return std::optional<int>();
 }
 
+base::Result<void> move_mirrors(const Invocation& invocation, const LinkedNodes& cluster,
+                                const std::vector<std::uint32_t>& from, std::uint32_t to) {
+  const auto steps = plan_mirror_move(cluster, from, to);
+  return steps ? invocation.runner.run(*steps) : steps.error();
+}
+
 base::Result<int> add_link(const Invocation& invocation, machines::RunningCluster& cluster,
-                           const std::vector<machines::Machine*>& all) {
+                           const std::vector<machines::Machine*>& all,
+                           const std::vector<std::string>& service_addresses) {
   const std::vector<corosync_conf::Node> members = cluster.settings().nodes;
   const auto addresses = read_addresses(cluster, invocation.words);
   const auto link = addresses ? choose_link(members, *addresses) : addresses.error();
@@ -110,6 +119,12 @@ base::Result<int> add_link(const Invocation& invocation, machines::RunningCluste
   const auto works = await_link(all, *link);
   if (!works) return works.error();
   invocation.runner.say(base::cat("Link ", *link, " connects all nodes."));
+  LinkedNodes linked{members, all};
+  for (std::size_t i = 0; i < members.size(); ++i) linked.nodes[i].links[*link] = (*addresses)[i];
+  const std::vector<std::uint32_t> shared = links_with_clients(linked, service_addresses);
+  if (std::ranges::count(shared, *link) == 0) {
+    if (auto moved = move_mirrors(invocation, linked, shared, *link); !moved) return moved.error();
+  }
   return invocation.runner.finish();
 }
 
@@ -126,8 +141,11 @@ base::Result<int> remove_link(const Invocation& invocation, machines::RunningClu
   if (remaining.empty())
     return {base::Errc::kUnsafe, "the cluster needs this link, because it has no other"};
   std::vector<std::string> objections;
-  if (std::ranges::none_of(
-          remaining, [&](const auto& each) { return expect_connected(all, each.first).ok(); })) {
+  const LinkedNodes linked{cluster.settings().nodes, all};
+  const auto working = std::find_if(remaining.rbegin(), remaining.rend(), [&](const auto& each) {
+    return expect_connected(all, each.first).ok();
+  });
+  if (working == remaining.rend()) {
     objections.emplace_back("no other link connects all nodes, so the cluster would split");
   }
   machines::ConfSection conf = cluster.conf();
@@ -136,6 +154,10 @@ base::Result<int> remove_link(const Invocation& invocation, machines::RunningClu
       publish_links(invocation, cluster, std::move(conf), all, std::move(objections));
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
+  if (working != remaining.rend()) {
+    if (auto moved = move_mirrors(invocation, linked, {*link}, working->first); !moved)
+      return moved.error();
+  }
   invocation.runner.say(base::cat("The cluster does not use link ", *link, "."));
   return invocation.runner.finish();
 }
@@ -155,8 +177,10 @@ base::Result<int> link(const Invocation& invocation) {
   const auto seen = cluster ? cluster->require_online() : cluster.error();
   const auto all = seen ? cluster->sessions() : seen.error();
   if (!all) return all.error();
-  return action == "add" ? add_link(invocation, *cluster, *all)
-                         : remove_link(invocation, *cluster, *all);
+  if (action == "remove") return remove_link(invocation, *cluster, *all);
+  const xml::Element configuration = seen->cib.document.root().first_child("configuration");
+  return add_link(invocation, *cluster, *all,
+                  observer::read_cluster_facts(configuration).addresses);
 }
 
 }  // namespace systole::crmd::cluster_command
