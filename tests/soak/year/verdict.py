@@ -146,8 +146,13 @@ def wrong_alerts(event: Event, record: Record) -> list[str]:
     if not record.problems:
         found += [f"no all-clear was sent for {each.name}: {each.text}" for each in alerts.uncleared(record.alerts)]
     is_planned = not event.day and TASKS[event.task].is_planned
+
+    def is_true(alert: Alert) -> bool:
+        is_of_broken_service = alert.name == "resource-down" and alert.text.startswith("broken-")
+        return alert.name == alerts.IMPAIRED or (event.has_broken_service and is_of_broken_service)
+
     return found + [f"{each.name} was a false alarm: {each.text}" for each in alerts.announced(record.alerts)
-                    if (is_planned and each.name != alerts.IMPAIRED) or each.name == drifts.ALERT]
+                    if (is_planned and not is_true(each)) or each.name == drifts.ALERT]
 
 
 def findings(event: Event, seen: outcome.Observations, record: Record) -> list[str]:

@@ -215,6 +215,10 @@ class Alerts(unittest.TestCase):
         down = problems("resource-down", "resource-down-ended")
         self.assertEqual(judge("patch", alerts=down), "resource-down was a false alarm: text")
         self.assertEqual(judge("mirror-pause-one", alerts=down), "")
+        self.assertIn("false alarm", judge("broken+patch", alerts=down))
+        broken = [dataclasses.replace(each, text="broken-Broken has failed on node1") for each in down]
+        self.assertEqual(judge("broken+patch", alerts=broken), "")
+        self.assertIn("false alarm", judge("patch", alerts=broken))
         self.assertEqual(judge("patch", alerts=problems("node-impaired", "node-impaired-ended")), "")
         self.assertIn("false alarm", judge("mirror-pause-one", alerts=problems("standby-not-ready", "standby-not-ready-ended")))
 
