@@ -78,6 +78,18 @@ std::string name_on_node(const Replica& replica, const GraphAction& action) {
   return numbered.empty() ? id : numbered;
 }
 
+/// A deleted resource has lost its own timeout, and a stop that misses the default gets its node
+/// fenced.
+void extend_stop_if_deleted(const interlock::Ledger& ledger, Operation& stop) {
+  constexpr Milliseconds kLeastTimeout = std::chrono::minutes(5);
+  const interlock::Claim* const claim = find_claim(ledger, {stop.node, stop.resource});
+  if (claim == nullptr || !claim->deleted || stop.timeout >= kLeastTimeout) return;
+  stop.timeout = kLeastTimeout;
+  for (auto& [name, value] : stop.parameters) {
+    if (name == "CRM_meta_timeout") value = base::cat(kLeastTimeout.count());
+  }
+}
+
 Operation operation_of(const TransitionContext& state, const Transition& transition,
                        const GraphAction& action) {
   Operation out;
@@ -107,6 +119,7 @@ Operation operation_of(const TransitionContext& state, const Transition& transit
   const auto running = state.operations.running.find(out.node_id);
   if (out.task == "stop" && running != state.operations.running.end())
     stop_as_it_runs(running->second, out);
+  if (out.task == "stop") extend_stop_if_deleted(state.ledger, out);
   return out;
 }
 

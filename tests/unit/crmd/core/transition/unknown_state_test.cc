@@ -49,6 +49,14 @@ TEST_F(UnknownState, OfADeletedResource_EndsWithAStop_WhenTheExecutorHasLostTheF
   EXPECT_NE(pending_key(), lost);
 }
 
+TEST_F(UnknownState, OfADeletedResourcesTimeout_GivesItsStopFiveMinutes) {
+  configure(primitive("db") + primitive("web"), prefer("db", 2) + prefer("web", 2));
+  configure(primitive("web", meta("target-role", "Stopped")), "");
+  EXPECT_EQ(latest_.at("stop web node2").timeout, std::chrono::seconds(20));
+  EXPECT_EQ(latest_.at("stop db node2").timeout, std::chrono::minutes(5));
+  EXPECT_EQ(parameter(latest_.at("stop db node2"), "CRM_meta_timeout"), "300000");
+}
+
 TEST_F(UnknownState, OfADependent_DelaysTheStopOfWhatItNeeds) {
   const std::string group = "<group id='all'>" + primitive("app") + "</group>";
   const std::string constraints = order("disk", "all") + prefer("all", 2) + prefer("disk", 3);
