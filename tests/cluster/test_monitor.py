@@ -38,7 +38,7 @@ class StayingMonitor(ClusterTest):
         return self.path(name).read_text() if self.path(name).exists() else ""
 
     def monitor_in_background(self, *words):
-        self.first.run("crm_mon", "--daemonize", "--pid-file", "/srv/pid", *words)
+        self.first.run("sh", "-c", 'umask 026; exec crm_mon "$@"', "-", "--daemonize", "--pid-file", "/srv/pid", *words)
         labs.wait_until(lambda: self.text("pid").strip(), 10, "a pid file")
 
     def agent_in_background(self, *words):
@@ -49,6 +49,7 @@ class StayingMonitor(ClusterTest):
         self.monitor_in_background("--output-as", "html", "--output-to", "/srv/page.html", "--inactive")
         labs.wait_until(lambda: "Started node" in self.text("page.html"), 20, "the page shows the resource")
         self.assertTrue(self.text("page.html").endswith("</html>\n"))
+        self.assertEqual(self.path("page.html").stat().st_mode & 0o777, 0o644)
         self.first.run("crm_resource", "--resource", "one", "--meta", "--set-parameter", "target-role",
                        "--parameter-value", "Stopped")
         labs.wait_until(lambda: "Stopped (disabled)" in self.text("page.html"), 20, "the page shows that it stopped")

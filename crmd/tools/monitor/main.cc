@@ -1,3 +1,4 @@
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <ctime>
@@ -103,6 +104,8 @@ cli::ExitCode check_background(const cli::CommandLine& command_line, const Setti
 cli::ExitCode follow(const Settings& settings, cli::Output& output) {
   cli::Output::Options page = output.options();
   if (has_output_file(output)) page.destination = std::filesystem::absolute(page.destination);
+  // A web server reads the page, and an agent's umask would hide it.
+  if (output.format() == cli::OutputFormat::kHtml) umask(S_IWGRP | S_IWOTH);
   if (settings.daemonize) {
     const base::Result<void> gone = go_to_background(std::filesystem::absolute(settings.pid_file));
     if (!gone) {
