@@ -22,6 +22,12 @@ constexpr std::string_view kSystemFolders =
     "/boot /dev /etc/corosync /etc/drbd.d /proc /root /run /sys /tmp /usr/bin /usr/lib /usr/sbin "
     "/var/lib/corosync /var/lib/pacemaker /var/lib/systole /var/log/pacemaker";
 
+/// `drbdadm adjust` cannot read the state of a resource with such a name.
+constexpr std::string_view kDrbdKeywords =
+    "address ask common device disk fencing floating global handlers include inside ipv4 ipv6 "
+    "memlimit minor net no on options outside plugin proxy sdp skip ssocks startup syncer volume "
+    "yes";
+
 /// Reads the disks from the first parts, and removes those. False if they are malformed.
 bool take_disks(std::vector<std::string_view>& parts, MirrorRequest& request) {
   if (parts.size() < 2) return false;
@@ -124,7 +130,8 @@ Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& t
             "--mirror takes DISK,DIRECTORY[,TYPE], such as /dev/sdb,/srv/data; for disks with "
             "different names, write node1=/dev/sdb,node2=/dev/vda,/srv/data"};
   }
-  if (!mirror::is_mirror_name(name)) {
+  if (!mirror::is_mirror_name(name) ||
+      std::ranges::count(base::split(kDrbdKeywords, " "), name) > 0) {
     return {Errc::kUsage, cat("'", name, "' cannot be the name of a mirror; choose another")};
   }
   auto directory = parse_directory(parts[0]);

@@ -45,9 +45,8 @@ std::string resource_text(const MirrorSpec& spec) {
   return base::cat(
       mirror::kResourceHeading,
       " Only the cluster may start this resource.\n"
-      // Without the quotes, drbdadm would take a name such as "net" for a keyword.
-      "resource \"",
-      spec.name, "\" {\n    device /dev/drbd", spec.minor,
+      "resource ",
+      spec.name, " {\n    device /dev/drbd", spec.minor,
       ";\n"
       "    meta-disk internal;\n"
       "    net {\n"

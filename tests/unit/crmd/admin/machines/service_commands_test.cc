@@ -91,6 +91,13 @@ TEST_F(ServiceCommands, AddPutsSeveralDirectoriesOnOneMirror) {
   }
 }
 
+TEST_F(ServiceCommands, AddRefusesAKeywordOfDrbdAsTheNameOfAMirror) {
+  const Outcome refused =
+      run(cat("service add net --mirror /dev/sdb,/srv/data --unit nginx", kConsent));
+  EXPECT_TRUE(refused.says("cannot be the name of a mirror"));
+  EXPECT_EQ(refused.changes, Words());
+}
+
 TEST_F(ServiceCommands, AddStartsTheServiceWhereItRan_AndLeavesNoConstraint) {
   host("node1").active.erase("nginx.service");
   given(cat(kAddWeb, kConsent));
