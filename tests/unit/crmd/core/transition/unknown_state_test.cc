@@ -54,7 +54,7 @@ TEST_F(UnknownState, OfADeletedResourcesTimeout_GivesItsStopFiveMinutes) {
   configure(primitive("web", meta("target-role", "Stopped")), "");
   EXPECT_EQ(latest_.at("stop web node2").timeout, std::chrono::seconds(20));
   EXPECT_EQ(latest_.at("stop db node2").timeout, std::chrono::minutes(5));
-  EXPECT_EQ(parameter(latest_.at("stop db node2"), "CRM_meta_timeout"), "300000");
+  EXPECT_EQ(parameter(latest_.at("stop db node2"), "timeout"), "300000");
 }
 
 TEST_F(UnknownState, OfADependent_DelaysTheStopOfWhatItNeeds) {
