@@ -66,22 +66,33 @@ class StandbyReview {
     });
   }
 
-  /// A unit that only the source has is one of the settings, unless its program is missing too.
-  void accept_copied_units(const DifferingFiles& files,
-                           const std::vector<NodeFinding>& findings) const {
+  /// Whether the file is the member's agent, its unit, or the template of that unit.
+  static bool defines(const std::string& path, const observer::Member& member) {
+    const std::string& name = member.name;
+    if (member.kind != observer::Member::Kind::kUnit)
+      return member.kind == observer::Member::Kind::kAgent && path == name;
+    const std::size_t at = name.find('@');
+    return path.ends_with("/" + name) ||
+           (at != std::string::npos &&
+            path.ends_with(base::cat("/", name.substr(0, at + 1), name.substr(name.rfind('.')))));
+  }
+
+  /// A unit, program or agent that only the source has is one of the settings, unless a package is
+  /// missing too.
+  void accept_copied_programs(const DifferingFiles& files,
+                              const std::vector<NodeFinding>& findings) const {
     const auto lacks_package = [&](const NodeFinding& each) {
       return each.node == files.standby && each.rule == model::readiness_rule::kPackageDiffers;
     };
     if (std::ranges::any_of(findings, lacks_package)) return;
     for (const observer::Member& member : service_.members) {
-      const auto is_unit = [&](const std::string& path) {
-        return path.ends_with("/" + member.name);
-      };
-      if (member.kind != observer::Member::Kind::kUnit ||
-          std::ranges::none_of(files.unset, is_unit))
-        continue;
       std::erase_if(takeover_.work.objections, [&](const std::string& clause) {
-        return clause.starts_with(cannot_run(files.standby->name(), member.id));
+        const auto is_missed = [&](const std::string& path) {
+          return defines(path, member) ||
+                 clause.find(base::cat(" ", path, ", ")) != std::string::npos;
+        };
+        return clause.starts_with(cannot_run(files.standby->name(), member.id)) &&
+               std::ranges::any_of(files.unset, is_missed);
       });
     }
   }
@@ -97,7 +108,7 @@ class StandbyReview {
           standby, ", or first copy the right version with systole sync"));
     }
     plan_settings_copy(files, takeover_.work);
-    accept_copied_units(files, findings);
+    accept_copied_programs(files, findings);
     std::erase_if(findings, [&](const NodeFinding& each) {
       return each.node == files.standby && each.rule == model::readiness_rule::kFileDiffers &&
              files.unset.contains(each.subject);
