@@ -9,6 +9,14 @@ from tests.package.habits import APP, expect_running
 from tests.package.services import ADDRESS
 
 WEB = f"version: 1\nservices:\n  web:\n    address: {ADDRESS}\n    unit: nginx\n    check: http://{ADDRESS}/\n"
+BROKER = """import os, socket, time
+folder = "/mnt/broker@" + socket.gethostname()
+os.makedirs(folder, exist_ok=True)
+queue = open(folder + "/queue", "w")
+server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+server.bind(("", 1194))
+time.sleep(9999)
+"""
 
 
 def apply_file(node: machines.Machine, text: str, options: str = "") -> bool:
@@ -53,6 +61,42 @@ def failed_commit_with_settings(site: rack.Rack) -> None:
     for node in site.nodes:
         node.run("systemctl stop queue")
     first.run("""cibadmin -D -X '<template id="queue"/>'""")
+
+
+def copied_programs(site: rack.Rack) -> None:
+    """A template and its program that only one node has are copied, and cause no objection."""
+    first, second = site.nodes
+    first.root.file("/usr/local/bin/clerk").write_text("#!/bin/sh\nexec sleep infinity\n")
+    first.root.file("/etc/systemd/system/clerk@.service").write_text("[Service]\nExecStart=/usr/local/bin/clerk\n")
+    first.run("chmod +x /usr/local/bin/clerk && systemctl start clerk@a")
+    expect_exit(first, f"systole service add clerk --unit clerk@a {FORCED}", 0, "Copying the settings to node2")
+    first.run(f"systole move clerk node2 {FORCED}")
+    second.run("systemctl is-active clerk@a")
+    first.run(f"systole service remove clerk {FORCED}")
+
+
+def slow_removal(site: rack.Rack) -> None:
+    """A member whose stop takes longer than the default timeout leaves its service without a fencing."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/etc/systemd/system/front.service").write_text(APP)
+        node.root.file("/etc/systemd/system/slow.service").write_text(APP + "[Service]\nExecStop=/bin/sleep 25\n")
+    expect_exit(first, f"systole service add pair --unit front --unit slow {FORCED}", 0)
+    expect_exit(first, f"systole service change pair --remove slow {FORCED}", 0)
+    expect_running(site, "slow")
+    first.run(f"systole service remove pair {FORCED}")
+
+
+def bound_to_the_node(site: rack.Rack) -> None:
+    """A UDP server answers from the node's address, and writes to a folder that is named after the node."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/usr/local/bin/broker").write_text(BROKER)
+        node.root.file("/etc/systemd/system/broker.service").write_text("[Service]\nExecStart=python3 /usr/local/bin/broker\n")
+    members = f"--mount tmpfs,/mnt,tmpfs --address {ADDRESS} --unit broker --prefer node1"
+    expect_exit(first, f"systole service add broker {members} {FORCED}", 0)
+    expect_exit(first, "systole check || true", 0, "data-outside:/mnt/broker@node1", "1194/udp from the address of node1")
+    first.run(f"systole service remove broker {FORCED}")
 
 
 def lost_race(site: rack.Rack) -> None:
@@ -111,6 +155,7 @@ def keep_services_as_values(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, "nginx") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (failed_commit, failed_commit_with_settings, lost_race, services_file, needed_files, pruning):
+        for part in (failed_commit, failed_commit_with_settings, copied_programs, slow_removal, bound_to_the_node, lost_race,
+                     services_file, needed_files, pruning):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
