@@ -48,8 +48,8 @@ def failed_commit_with_settings(site: rack.Rack) -> None:
     first, second = site.nodes
     for node in site.nodes:
         node.root.file("/etc/systemd/system/queue.service").write_text(
-            "[Service]\nEnvironmentFile=-/etc/default/queue\nExecStart=/bin/sh -c 'echo job=$JOB >/run/job; exec sleep infinity'\n"
-            "ExecStop=-/bin/sh /root/intrude\n")
+            "[Service]\nEnvironmentFile=-/etc/default/queue\n"
+            "ExecStart=/bin/sh -c 'echo job=$JOB >/run/job; exec sleep infinity'\nExecStop=-/bin/sh /root/intrude\n")
     first.root.file("/etc/default/queue").write_text("JOB=mail\n")
     for node in site.nodes:
         node.run("systemctl start queue")
