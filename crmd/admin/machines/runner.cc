@@ -87,7 +87,8 @@ base::Result<void> Runner::run_before_commit(const Steps& steps) {
 base::Error Runner::take_back(base::Error error) {
   if (reversible_.empty()) return error;
   say("Taking the steps back.");
-  std::ranges::stable_partition(reversible_, &Step::is_taken_back_last);
+  std::stable_partition(reversible_.begin(), reversible_.end(),
+                        [](const Step& each) { return each.is_taken_back_last; });
   // A lost machine must not keep the others from getting their services back.
   for (Steps steps = std::exchange(reversible_, {}); !steps.empty(); steps.pop_back()) {
     const auto done = steps.back().take_back();
