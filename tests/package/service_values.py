@@ -84,6 +84,8 @@ def slow_removal(site: rack.Rack) -> None:
     expect_exit(first, f"systole service add pair --unit front --unit slow {FORCED}", 0)
     expect_exit(first, f"systole service change pair --remove slow {FORCED}", 0)
     expect_running(site, "slow")
+    first.run(f"systole service change pair --unit slow {FORCED} && systole set pair-slow stop.timeout=5min {FORCED}")
+    expect_exit(first, "systole service change pair --remove slow --dry-run || true", 0, "pair-slow is stopped first")
     first.run(f"systole service remove pair {FORCED}")
 
 

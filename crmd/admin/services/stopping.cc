@@ -6,6 +6,8 @@
 #include "crmd/admin/services/relations.h"
 #include "crmd/admin/services/service_index.h"
 #include "lib/base/strings.h"
+#include "lib/model/deleted_resource.h"
+#include "lib/model/scalars.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -25,6 +27,15 @@ bool needs_ordered_stop(const Member& member, xml::Element after) {
   return !member.is(model::AgentRole::kAddress) || !check_unclaimed(after, member);
 }
 
+bool needs_own_timeout(xml::Element configuration, const std::string& id) {
+  const auto resource = change::find_resource(configuration, id);
+  return resource && std::ranges::any_of(change::elements_in(*resource), [](xml::Element each) {
+           return each.is("op") && each.attribute("name") == "stop" &&
+                  model::read_interval_ms(each.attribute_or("timeout", "")).value_or(0) >
+                      model::kDeletedStopTimeout.count();
+         });
+}
+
 std::vector<std::string> members_to_stop_first(const std::vector<Difference>& differences,
                                                const change::Preview& preview) {
   const xml::Element after = preview.configuration.root();
@@ -42,7 +53,9 @@ std::vector<std::string> members_to_stop_first(const std::vector<Difference>& di
     return step.configured_id == ids.front() ||
            (resource && read_member(*resource).is(model::AgentRole::kCheck));
   };
-  if (ids.size() == 1 && std::ranges::all_of(preview.prediction.steps, is_independent)) ids.clear();
+  if (ids.size() == 1 && std::ranges::all_of(preview.prediction.steps, is_independent) &&
+      !needs_own_timeout(preview.cib.root().first_child("configuration"), ids.front()))
+    ids.clear();
   return ids;
 }
 

@@ -15,6 +15,7 @@
 #include "crmd/core/transition/transition.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/deleted_resource.h"
 #include "lib/model/kept_ties.h"
 #include "lib/model/plan_units.h"
 
@@ -81,12 +82,11 @@ std::string name_on_node(const Replica& replica, const GraphAction& action) {
 /// A deleted resource has lost its own timeout, and a stop that misses the default gets its node
 /// fenced.
 void extend_stop_if_deleted(const interlock::Ledger& ledger, Operation& stop) {
-  constexpr Milliseconds kLeastTimeout = std::chrono::minutes(5);
   const interlock::Claim* const claim = find_claim(ledger, {stop.node, stop.resource});
-  if (claim == nullptr || !claim->deleted || stop.timeout >= kLeastTimeout) return;
-  stop.timeout = kLeastTimeout;
+  if (claim == nullptr || !claim->deleted || stop.timeout >= model::kDeletedStopTimeout) return;
+  stop.timeout = model::kDeletedStopTimeout;
   for (auto& [name, value] : stop.parameters) {
-    if (name == "CRM_meta_timeout") value = base::cat(kLeastTimeout.count());
+    if (name == "CRM_meta_timeout") value = base::cat(stop.timeout.count());
   }
 }
 

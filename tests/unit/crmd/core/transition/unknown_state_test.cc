@@ -49,12 +49,12 @@ TEST_F(UnknownState, OfADeletedResource_EndsWithAStop_WhenTheExecutorHasLostTheF
   EXPECT_NE(pending_key(), lost);
 }
 
-TEST_F(UnknownState, OfADeletedResourcesTimeout_GivesItsStopFiveMinutes) {
+TEST_F(UnknownState, OfADeletedResourcesTimeout_GivesItsStopMoreTime) {
   configure(primitive("db") + primitive("web"), prefer("db", 2) + prefer("web", 2));
   configure(primitive("web", meta("target-role", "Stopped")), "");
   EXPECT_EQ(latest_.at("stop web node2").timeout, std::chrono::seconds(20));
-  EXPECT_EQ(latest_.at("stop db node2").timeout, std::chrono::minutes(5));
-  EXPECT_EQ(parameter(latest_.at("stop db node2"), "timeout"), "300000");
+  EXPECT_EQ(latest_.at("stop db node2").timeout, std::chrono::seconds(100));
+  EXPECT_EQ(parameter(latest_.at("stop db node2"), "timeout"), "100000");
 }
 
 TEST_F(UnknownState, OfADependent_DelaysTheStopOfWhatItNeeds) {
