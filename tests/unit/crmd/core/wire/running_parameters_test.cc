@@ -23,8 +23,9 @@ class Stop : public PlannedGroup {
 
 TEST_F(Stop, HasTheParametersOfTheStart_AndItsOwnTimeout) {
   run("start", {{"CRM_meta_timeout", "1000"}, {"ip", "old"}});
-  EXPECT_EQ(run("stop", {{"CRM_meta_timeout", "2000"}, {"ip", "new"}, {"nic", "added"}}),
-            "CRM_meta_timeout=2000;ip=old;");
+  // This group's CIB lacks the resource, so the timeout must exceed model::kDeletedStopTimeout.
+  EXPECT_EQ(run("stop", {{"CRM_meta_timeout", "200000"}, {"ip", "new"}, {"nic", "added"}}),
+            "CRM_meta_timeout=200000;ip=old;");
   EXPECT_EQ(run("stop", {{"ip", "new"}}), "ip=new;") << "nothing runs any longer";
 }
 
