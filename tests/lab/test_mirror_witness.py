@@ -92,7 +92,10 @@ class WithWitness(MirrorTest):
         self.assert_whole()
 
     def test_a_mirror_leaves_the_clients_network_for_a_second_link(self):
-        """It returns when that link is removed."""
+        """It returns when that link is removed. An administrator's own resource stays as it is."""
+        own = "skip { address 10.99.0.1:7800; }\n"
+        self.primary.run(f"printf '{own}' >/etc/drbd.d/own.res")
+        self.addCleanup(self.primary.run, "rm /etc/drbd.d/own.res")
         for node in self.site.nodes:
             node.run(f"ip address add 10.97.0.{node.number}/24 dev eth0")
         for command, network in (("add node1=10.97.0.1 node2=10.97.0.2", "10.97.0."), ("remove 1", "10.99.0.")):
@@ -100,6 +103,7 @@ class WithWitness(MirrorTest):
             self.assert_whole()
             connections = self.primary.ask("ss -Htn state established '( sport = 7789 or dport = 7789 )'")
             self.assertEqual(connections.count(network), 4, connections)
+            self.assertEqual(self.primary.ask("cat /etc/drbd.d/own.res"), own)
 
     def test_a_read_only_standby_is_reported(self):
         """Its Corosync would exit during a failover, because it cannot store the new ring."""

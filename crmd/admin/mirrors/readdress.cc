@@ -4,6 +4,7 @@
 #include <list>
 #include <map>
 #include <set>
+#include "agents/native/mirror/control/resource_text.h"
 #include "crmd/admin/mirrors/drbd.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
@@ -32,9 +33,9 @@ base::Result<void> reconnect_mirror(const std::string& name,
 
 }  // namespace
 
-base::Result<machines::Steps> plan_new_addresses(
-    const std::vector<machines::Machine*>& nodes,
-    const std::map<std::string, std::string>& changes) {
+base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Machine*>& nodes,
+                                                 const std::map<std::string, std::string>& changes,
+                                                 ResourceFiles which) {
   machines::Steps steps;
   std::map<std::string, std::set<std::string>> new_addresses;  // by mirror
   std::map<std::string, std::vector<machines::Machine*>> ends;
@@ -48,6 +49,9 @@ base::Result<machines::Steps> plan_new_addresses(
       const auto present = node->read(file.path);
       if (!present) return present.error();
       std::string text = present->value_or("");
+      if (which == ResourceFiles::kOfMirrors &&
+          text.find(mirror::kResourceHeading) == std::string::npos)
+        continue;
       std::set<std::string> found;
       for (const auto& [from, to] : changes) {
         text = with_address(std::move(text), from, to);

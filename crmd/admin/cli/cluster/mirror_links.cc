@@ -44,10 +44,13 @@ base::Result<machines::Steps> plan_mirror_move(const LinkedNodes& cluster,
     const std::string target = address_on_link(node, to);
     for (const std::uint32_t link : from) {
       const std::string source = address_on_link(node, link);
-      if (!source.empty() && !target.empty()) changes.emplace(source, target);
+      const auto old = netlink::IpAddress::parse(source);
+      const auto next = netlink::IpAddress::parse(target);
+      // A resource file has another syntax for each family.
+      if (old && next && old->is_ipv6() == next->is_ipv6()) changes.emplace(source, target);
     }
   }
-  return mirrors::plan_new_addresses(cluster.all, changes);
+  return mirrors::plan_new_addresses(cluster.all, changes, mirrors::ResourceFiles::kOfMirrors);
 }
 
 std::vector<std::uint32_t> links_with_clients(const LinkedNodes& cluster,
