@@ -48,7 +48,7 @@ endif()
 
 # Where the preset asks for it, the files of a folder are compiled together: headers are parsed and
 # templates instantiated once for all, in well under half the time. Names in unnamed namespaces must
-# therefore differ within a folder.
+# therefore differ within a folder. This size is for the tests; systole_optimize() sets the product's.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
 if(CMAKE_UNITY_BUILD)
   # The compiler takes every file but the one it was called with for a header.
@@ -138,10 +138,13 @@ function(systole_optimize name)
   string(JOIN "|" partly_used "^lib/" "^agents/(executor/shell|native/(common|lvs|network))$" "^crmd/(facts|prediction|tools)$"
               "^fencing/core$" "^policy/(explain|render|view)$")
   # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
-  set(idle_in_release "^crmd/tools(/|$)")
+  set(idle_in_release "^(agents|crmd/tools|fencing|lib/(cli|corosync_conf|mounts|netlink|ocf|witness))(/|$)")
   # The tests spend their time in these. With -O0, the others compile in half the time.
   set(busy_in_tests "^(lib/(base|cib|cib_model|model|xml)|policy)(/|$)")
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  if(NOT folder MATCHES "^tests(/|$)")
+    set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 32)
+  endif()
   if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "${partly_used}")
     target_compile_options(${name} PRIVATE -ffunction-sections -fdata-sections)
   endif()

@@ -95,7 +95,7 @@ bool is_selected(xml::Element alert, const Occurrence& event) {
 }
 
 /// The attributes of an alert, which a recipient's go before.
-struct Settings {
+struct AlertSettings {
   policy::AttributeTable meta;
   policy::AttributeTable parameters;
 };
@@ -109,14 +109,14 @@ class Calls {
 
   void add(xml::Element alert) {
     if (!is_selected(alert, event_)) return;
-    Settings general;
+    AlertSettings general;
     collect(alert, general);
     if (!is_enabled(general)) return;
     bool addressed = false;
     std::vector<client::AlertRequest> runs;
     for (const xml::Element recipient : alert.children("recipient")) {
       addressed = true;
-      Settings own;
+      AlertSettings own;
       collect(recipient, own);
       // An alert's own values are there for what a recipient says nothing of.
       collect(alert, own);
@@ -132,18 +132,18 @@ class Calls {
   }
 
  private:
-  void collect(xml::Element element, Settings& into) {
+  void collect(xml::Element element, AlertSettings& into) {
     policy::collect(reader_.attribute_sets(element, "meta_attributes"), context_, into.meta);
     policy::collect(reader_.attribute_sets(element, "instance_attributes"), context_,
                     into.parameters);
   }
 
-  static bool is_enabled(const Settings& settings) {
+  static bool is_enabled(const AlertSettings& settings) {
     return base::parse_bool(settings.meta.value_or("enabled", "true")).value_or(true);
   }
 
   client::AlertRequest call(xml::Element alert, std::string_view recipient,
-                            const Settings& settings) const {
+                            const AlertSettings& settings) const {
     client::AlertRequest out;
     out.id = alert.id();
     out.path = alert.attribute_or("path", "");
@@ -165,7 +165,7 @@ class Calls {
     return out;
   }
 
-  void add_time(const Settings& settings, Variables& told) const {
+  void add_time(const AlertSettings& settings, Variables& told) const {
     const std::string format(settings.meta.value_or("timestamp-format", kDefaultFormat));
     const std::string stamp = format_alert_time(time_, format);
     if (!stamp.empty()) told.emplace_back("timestamp", stamp);
