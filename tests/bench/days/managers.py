@@ -156,7 +156,11 @@ class Systole(Manager):
             known = "lanplus=1 cipher=3" if site.layout or site.witness else ""
             first.run(f"{for_all_nodes(site, 'systole fence add', rack.MANAGEMENT)} {known}"
                       f" --password-file {PASSWORD_FILE} --yes")
-        first.run(f"{self.service_command(site)} {FORCED}{' --stateless' if self.is_stateless else ''}")
+        add = f"{self.service_command(site)} {FORCED}{' --stateless' if self.is_stateless else ''}"
+        if site.witness and site.layout and not site.layout.has_unit:
+            # --yes does not confirm that the witness covers an unknown agent.
+            add += f" --force && systole set web-daemon writes-only-to-mirror=true {FORCED}"
+        first.run(add)
 
     def repair(self, site: Site, serving: Server) -> None:
         wait_for_guards(site)
