@@ -92,18 +92,25 @@ class WithWitness(MirrorTest):
         self.assert_whole()
 
     def test_a_mirror_leaves_the_clients_network_for_a_second_link(self):
-        """It returns when that link is removed. An administrator's own resource stays as it is."""
+        """It stays while its port is closed there, and returns when the link is removed. An administrator's own resource stays."""
         own = "skip { address 10.99.0.1:7800; }\n"
         self.primary.run(f"printf '{own}' >/etc/drbd.d/own.res")
         self.addCleanup(self.primary.run, "rm /etc/drbd.d/own.res")
         for node in self.site.nodes:
             node.run(f"ip address add 10.97.0.{node.number}/24 dev eth0")
-        for command, network in (("add node1=10.97.0.1 node2=10.97.0.2", "10.97.0."), ("remove 1", "10.99.0.")):
-            self.systole(self.standby, f"cluster link {command}", "Connecting the mirror db")
+
+        def change_link(command, network, *texts):
+            self.systole(self.standby, f"cluster link {command}", "Connecting the mirror db", *texts)
             self.assert_whole()
             connections = self.primary.ask("ss -Htn state established '( sport = 7789 or dport = 7789 )'")
             self.assertEqual(connections.count(network), 4, connections)
             self.assertEqual(self.primary.ask("cat /etc/drbd.d/own.res"), own)
+
+        add = "add node1=10.97.0.1 node2=10.97.0.2"
+        with mirror_network.dropping(self.site.lab, "forward", "ip daddr 10.97.0.0/24 tcp dport 7789"):
+            change_link(add, "10.99.0.", "Link 1 connects all nodes", "the mirrors have not moved to link 1")
+        change_link(add, "10.97.0.")
+        change_link("remove 1", "10.99.0.")
 
     def test_a_read_only_standby_is_reported(self):
         """Its Corosync would exit during a failover, because it cannot store the new ring."""

@@ -35,7 +35,7 @@ base::Result<void> reconnect_mirror(const std::string& name,
 
 base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Machine*>& nodes,
                                                  const std::map<std::string, std::string>& changes,
-                                                 ResourceFiles which) {
+                                                 OldAddresses old) {
   machines::Steps steps;
   std::map<std::string, std::set<std::string>> new_addresses;  // by mirror
   std::map<std::string, std::vector<machines::Machine*>> ends;
@@ -49,8 +49,7 @@ base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Mac
       const auto present = node->read(file.path);
       if (!present) return present.error();
       std::string text = present->value_or("");
-      if (which == ResourceFiles::kOfMirrors &&
-          text.find(mirror::kResourceHeading) == std::string::npos)
+      if (old == OldAddresses::kStay && text.find(mirror::kResourceHeading) == std::string::npos)
         continue;
       std::set<std::string> found;
       for (const auto& [from, to] : changes) {
@@ -64,12 +63,15 @@ base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Mac
       if (!disk_in(text, node->name()).empty()) ends[name].push_back(node);
     }
   }
-  steps.reserve(steps.size() + ends.size());
   for (const auto& mirror : ends) {
     const std::set<std::string>& over = new_addresses[mirror.first];
+    const auto reconnect = [mirror] { return reconnect_mirror(mirror.first, mirror.second); };
     steps.push_back({.description = base::cat("Connecting the mirror ", mirror.first, " over ",
                                               base::join({over.begin(), over.end()}, " and "), "."),
-                     .run = [mirror] { return reconnect_mirror(mirror.first, mirror.second); }});
+                     .run = reconnect});
+    if (old == OldAddresses::kGo) continue;
+    steps.back().take_back = machines::nothing_to_take_back;
+    steps.insert(steps.begin(), machines::closing_take_back(reconnect));
   }
   return steps;
 }

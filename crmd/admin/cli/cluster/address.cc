@@ -178,7 +178,7 @@ class Readdressing {
       const std::vector<std::string> old = machines::resolve(change.first);
       if (old.empty()) continue;
       steps.push_back({.plan = [this, from = old.front(), to = change.second] {
-        return mirrors::plan_new_addresses(all_, {{from, to}}, mirrors::ResourceFiles::kAll);
+        return mirrors::plan_new_addresses(all_, {{from, to}}, mirrors::OldAddresses::kGo);
       }});
     }
     // Without this setting, Linux removes the new address and those of the services with the old

@@ -70,12 +70,12 @@ base::Result<void> adapt_link_timeouts(machines::ConfSection& conf,
   return machines::set_link_timeouts(conf, cluster.settings());
 }
 
-/// Writes `conf` on all nodes. Returns an exit code if the command ends without that.
-base::Result<std::optional<int>> publish_links(const Invocation& invocation,
-                                               machines::RunningCluster& cluster,
-                                               machines::ConfSection conf,
-                                               const std::vector<machines::Machine*>& all,
-                                               std::vector<std::string> objections) {
+/// Completes `conf`. Returns an exit code if the command ends without publishing it.
+base::Result<std::optional<int>> review_links(const Invocation& invocation,
+                                              machines::RunningCluster& cluster,
+                                              machines::ConfSection& conf,
+                                              const std::vector<machines::Machine*>& all,
+                                              std::vector<std::string> objections) {
   const auto adapted = adapt_link_timeouts(conf, cluster);
   const auto differing = adapted ? cluster.objections_to_publish(conf, all) : adapted.error();
   if (!differing) return differing.error();
@@ -85,14 +85,19 @@ base::Result<std::optional<int>> publish_links(const Invocation& invocation,
   if (!objections.empty() && !invocation.call.has(change::kForce)) {
     return std::optional(invocation.runner.refuse(objections));
   }
-  if (auto done = invocation.runner.run(cluster.publish(conf, all)); !done) return done.error();
   return std::optional<int>();
 }
 
-base::Result<void> move_mirrors(const Invocation& invocation, const LinkedNodes& cluster,
-                                const std::vector<std::uint32_t>& from, std::uint32_t to) {
+/// If a mirror does not connect over the link `to`, all return to their addresses. That does not
+/// fail the command, because a script for release 0.5 opens only Corosync's port.
+void try_to_move_mirrors(const Invocation& invocation, const LinkedNodes& cluster,
+                         const std::vector<std::uint32_t>& from, std::uint32_t to,
+                         std::string_view advice) {
   const auto steps = plan_mirror_move(cluster, from, to);
-  return steps ? invocation.runner.run(*steps) : steps.error();
+  const auto moved = steps ? invocation.runner.run(*steps) : steps.error();
+  if (moved) return;
+  invocation.call.warn(base::cat("the mirrors have not moved to link ", to, ": ",
+                                 moved.error().message, "\n", advice));
 }
 
 base::Result<int> add_link(const Invocation& invocation, machines::RunningCluster& cluster,
@@ -113,9 +118,10 @@ base::Result<int> add_link(const Invocation& invocation, machines::RunningCluste
   if (!members.front().links.contains(*link)) {
     if (auto open = machines::check_ports(machines); !open) return open.error();
   }
-  const auto ended = publish_links(invocation, cluster, std::move(conf), all, {});
+  const auto ended = review_links(invocation, cluster, conf, all, {});
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
+  if (auto done = invocation.runner.run(cluster.publish(conf, all)); !done) return done.error();
   const auto works = await_link(all, *link);
   if (!works) return works.error();
   invocation.runner.say(base::cat("Link ", *link, " connects all nodes."));
@@ -123,7 +129,10 @@ base::Result<int> add_link(const Invocation& invocation, machines::RunningCluste
   for (std::size_t i = 0; i < members.size(); ++i) linked.nodes[i].links[*link] = (*addresses)[i];
   const std::vector<std::uint32_t> shared = links_with_clients(linked, service_addresses);
   if (std::ranges::count(shared, *link) == 0) {
-    if (auto moved = move_mirrors(invocation, linked, shared, *link); !moved) return moved.error();
+    try_to_move_mirrors(
+        invocation, linked, shared, *link,
+        "Then run this command again. Until then, a service on a mirror does not fail over "
+        "when its node loses the clients' network.");
   }
   return invocation.runner.finish();
 }
@@ -150,14 +159,16 @@ base::Result<int> remove_link(const Invocation& invocation, machines::RunningClu
   }
   machines::ConfSection conf = cluster.conf();
   erase_link(conf, *link);
-  const auto ended =
-      publish_links(invocation, cluster, std::move(conf), all, std::move(objections));
+  const auto ended = review_links(invocation, cluster, conf, all, std::move(objections));
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
+  // The mirrors go first, because a repeated command finds the link's addresses only in the file.
   if (working != remaining.rend()) {
-    if (auto moved = move_mirrors(invocation, linked, {*link}, working->first); !moved)
-      return moved.error();
+    try_to_move_mirrors(invocation, linked, {*link}, working->first,
+                        "Keep the network of the removed link, which they still use. To move them, "
+                        "add the link again and remove it.");
   }
+  if (auto done = invocation.runner.run(cluster.publish(conf, all)); !done) return done.error();
   invocation.runner.say(base::cat("The cluster does not use link ", *link, "."));
   return invocation.runner.finish();
 }

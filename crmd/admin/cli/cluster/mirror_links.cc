@@ -50,7 +50,7 @@ base::Result<machines::Steps> plan_mirror_move(const LinkedNodes& cluster,
       if (old && next && old->is_ipv6() == next->is_ipv6()) changes.emplace(source, target);
     }
   }
-  return mirrors::plan_new_addresses(cluster.all, changes, mirrors::ResourceFiles::kOfMirrors);
+  return mirrors::plan_new_addresses(cluster.all, changes, mirrors::OldAddresses::kStay);
 }
 
 std::vector<std::uint32_t> links_with_clients(const LinkedNodes& cluster,
