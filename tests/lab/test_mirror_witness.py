@@ -92,7 +92,7 @@ class WithWitness(MirrorTest):
         self.assert_whole()
 
     def test_a_mirror_leaves_the_clients_network_for_a_second_link(self):
-        """It stays while its port is closed there, and returns when the link is removed. An administrator's own resource stays."""
+        """It stays while its port is closed there, and returns when the link is removed. A resource of the user never moves."""
         own = "skip { address 10.99.0.1:7800; }\n"
         self.primary.run(f"printf '{own}' >/etc/drbd.d/own.res")
         self.addCleanup(self.primary.run, "rm /etc/drbd.d/own.res")
