@@ -94,6 +94,8 @@ class Workload:
         first.run("cibadmin", "--replace", "--scope", "configuration", "--xml-text", text)
         switch_witness.enable(first)
         self.dashboard = NodeDashboard(first, "--user", "hacluster", variables=[PRELOAD])
+        # On a fast machine, a node is online before the lab's script has started its guard.
+        labs.wait_until(lambda: all(set(DAEMONS) <= observe.programs(node).keys() for node in self.nodes), 60, "all daemons run")
         self.pids = {f"{name} on {node.name}": observe.programs(node)[name] for node in self.nodes for name in DAEMONS}
         self.pids[f"systole-dashboard on {first.name}"] = observe.children(self.dashboard.process.pid)[0]
 
