@@ -23,8 +23,8 @@ struct Step {
   /// If this step cannot be taken back, the steps before it stay too, because they need its result
   /// undone.
   bool protects_earlier_steps = false;
-  /// It is taken back after the steps before it too, because it starts a program that must find
-  /// their work undone.
+  /// It is taken back after all steps without this flag, for example because it starts a program
+  /// that must find their work undone. The steps with the flag are taken back in reverse order.
   bool is_taken_back_last = false;
   /// Instead of all the above: returns steps that can be planned only when the earlier ones have
   /// run.

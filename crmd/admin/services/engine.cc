@@ -177,7 +177,9 @@ void EngineKind::plan_release(const EngineSurvey& survey, const Member& member, 
     work.preparations.push_back(
         {.description = base::cat("Turning off the autostart of ", what, "."),
          .run = [set_all] { return set_all(false); },
-         .take_back = [set_all] { return set_all(true); }});
+         .take_back = [set_all] { return set_all(true); },
+         // The start of a guest turns its autostart off, so this must follow that start.
+         .is_taken_back_last = true});
   }
   if (!stops || !survey.has("running")) return;
   work.announcements.push_back(base::cat("The running copy of ", what, " is stopped first."));
