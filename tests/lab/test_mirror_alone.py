@@ -91,7 +91,7 @@ class Alone(MirrorTest):
             missing = self.standby.copies()[0].out_of_sync_kib
             labs.wait_until(lambda: self.standby.copies()[0].out_of_sync_kib < missing - 1024, SECONDS, "a part is copied", 1)
             self.boot_alone(self.standby)
-        self.systole(self.standby, f"{UNBLOCK} --force", "half copied")
+        self.systole(self.standby, f"{UNBLOCK} --force", "half copied", "stay down: db", code=1)
         self.assertIn("incomplete", self.wait_for_problem(self.standby, "mirror_not_current")["message"])
         self.assertEqual(self.standby.copies()[0].role, "Secondary")
         self.primary.start()
