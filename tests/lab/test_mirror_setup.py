@@ -5,7 +5,7 @@ import pathlib
 import unittest
 
 from tests.harness import lab as labs
-from tests.lab import image, systemd_machines
+from tests.lab import image, mirror_disks, systemd_machines
 from tests.lab.mirror_site import SECONDS, YES, Site
 
 
@@ -47,3 +47,19 @@ class NewMirror(unittest.TestCase):
         self.site.nodes[1].run("yes | dd of=/dev/sdb bs=1M count=100 seek=100 iflag=fullblock conv=fsync")
         self.add_mirror()
         self.assertIn("are equal", self.site.nodes[0].run("systole mirror verify files --yes", timeout=SECONDS).stdout)
+
+    def add_mirror_with_larger_disk(self, node):
+        """DRBD rewrites the bitmap of the larger disk during the handshake, so a slow one is connected later than its peer."""
+        mirror_disks.grow(node)
+        with mirror_disks.slow(node, 300):
+            self.add_mirror()
+        for each in self.site.nodes:
+            self.assertIn("ds:UpToDate/UpToDate", each.ask("cat", "/proc/drbd"))
+
+    def test_the_first_disk_may_be_larger_and_slower(self):
+        """That node has the data."""
+        self.add_mirror_with_larger_disk(self.site.nodes[0])
+
+    def test_the_second_disk_may_be_larger_and_slower(self):
+        """That node gets the data."""
+        self.add_mirror_with_larger_disk(self.site.nodes[1])

@@ -69,7 +69,7 @@ base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
 /// Loads the module, finds the disk, and makes the resource run as its file says.
 base::Result<void> bring_up(machines::Machine& node, const std::string& name);
 
-/// Waits until the two ends talk to each other.
+/// Waits until this node has finished its handshake with the peer. The peer may finish later.
 base::Result<void> await_connection(machines::Machine& node, const std::string& name);
 
 /// Writes the resource file, which only root may read because of its secret.

@@ -281,6 +281,9 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     base::Result<void> done = bring_up(source_, name_);
     if (done) done = bring_up(peer_, name_);
     if (done) done = await_connection(source_, name_);
+    // At the end of its handshake, the peer announces that it is inconsistent. If that came after
+    // the next command, the source would keep believing it.
+    if (done) done = await_connection(peer_, name_);
     // A file system reads no block that it has not written, so the disks need no first resync.
     if (done) done = drbdadm(source_, name_ + "/0", {"new-current-uuid", "--clear-bitmap"});
     return done ? await_equal_copies() : done;
