@@ -106,8 +106,7 @@ base::Result<void> await_connection(machines::Machine& node, const std::string& 
   return machines::retry(std::chrono::seconds(40), [&]() -> base::Result<void> {
     const auto state = read_drbd_state(node, name);
     if (!state) return state.error();
-    // DRBD reports the connection before it has compared the disks.
-    if (state->connection == "Connected" && state->replication != "Off") return {};
+    if (state->is_established()) return {};
     return {base::Errc::kUnreachable,
             base::cat("DRBD on ", node.name(), " does not connect to its peer (", state->connection,
                       "). Open the TCP port of ", resource_path(name),

@@ -18,6 +18,11 @@ struct DrbdState {
   std::uint64_t size_kib = 0;
   std::uint64_t out_of_sync_kib = 0;
 
+  /// DRBD reports the connection before it has compared the disks.
+  bool is_established() const { return connection == "Connected" && replication != "Off"; }
+  bool is_connecting() const {
+    return !connection.empty() && connection != "StandAlone" && !is_established();
+  }
   bool is_in_sync() const { return disk == "UpToDate" && peer_disk == "UpToDate"; }
   bool is_verifying() const { return replication.starts_with("Verify"); }
 };

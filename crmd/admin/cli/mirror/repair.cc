@@ -41,15 +41,21 @@ class Repair {
     }
     if (keeper_ == nullptr)
       text_ = target_.read(mirrors::resource_path(name_)).value_or({}).value_or("");
-    if (mirrors::disk_in(text_, target_.name()).empty()) return keeper_error_;
-    const auto own = mirrors::read_drbd_state(target_, name_);
-    if (!own) return own.error();
-    state_ = *own;
-    if (keeper_ == nullptr) return {};
-    const auto kept = mirrors::read_drbd_state(*keeper_, name_);
-    if (!kept) return kept.error();
-    keeper_state_ = *kept;
-    return {};
+    return mirrors::disk_in(text_, target_.name()).empty() ? keeper_error_ : read_states();
+  }
+
+  /// The agents keep connecting copies that DRBD refuses as unrelated. During such an attempt, the
+  /// link looks as if it were down, and then as if it were up.
+  base::Result<void> await_attempt_to_connect() {
+    // DRBD tries to connect every 10 s.
+    constexpr std::chrono::seconds kLongestAttempt{15};
+    base::Result<void> read;
+    static_cast<void>(machines::retry(kLongestAttempt, [&]() -> base::Result<void> {
+      if (state_.is_connecting() && keeper_state_.is_connecting()) read = read_states();
+      if (!read || !state_.is_connecting() || !keeper_state_.is_connecting()) return {};
+      return {base::Errc::kBusy, "the copies are connecting"};
+    }));
+    return read;
   }
 
   base::Result<void> check_source() const {
@@ -230,6 +236,17 @@ class Repair {
   const std::string& target() const { return target_.name(); }
 
  private:
+  base::Result<void> read_states() {
+    const auto own = mirrors::read_drbd_state(target_, name_);
+    if (!own) return own.error();
+    state_ = *own;
+    if (keeper_ == nullptr) return {};
+    const auto kept = mirrors::read_drbd_state(*keeper_, name_);
+    if (!kept) return kept.error();
+    keeper_state_ = *kept;
+    return {};
+  }
+
   /// What `replace` does with the disk.
   enum class Way : std::uint8_t {
     kAttach,    ///< it is the node's copy already
@@ -442,8 +459,8 @@ base::Result<int> replace_copy(const Invocation& invocation) {
 
 base::Result<int> discard_changes(const Invocation& invocation) {
   auto repair = survey_repair(invocation);
-  const auto checked =
-      repair ? repair->check_split(reports_split_brain(invocation)) : repair.error();
+  base::Result<void> checked = repair ? repair->await_attempt_to_connect() : repair.error();
+  if (checked) checked = repair->check_split(reports_split_brain(invocation));
   if (!checked) return checked.error();
   return run_discard(invocation.application, invocation.runner, *repair, clone_of(invocation));
 }

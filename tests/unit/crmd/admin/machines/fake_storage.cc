@@ -59,8 +59,13 @@ JobResult fake_drbdadm(const Process& process) {
 }
 
 JobResult fake_drbdsetup(const Process& process) {
-  const Host& host = process.host;
+  Host& host = process.host;
   if (!process.has("events2") || !host.memory.contains("role")) return printed();
+  for (const char* key : {"next link", "lasting link"}) {
+    const std::string link = host.recall(key);
+    host.memory.erase("next link");
+    if (!link.empty()) return printed(cat("role:", host.recall("role"), " disk:UpToDate ", link));
+  }
   return printed(cat("role:", host.recall("role"),
                      " disk:UpToDate size:", mebibytes(host, "mirror size") << 10U,
                      is_mirror_connected(process) ? " connection:Connected peer-disk:UpToDate"

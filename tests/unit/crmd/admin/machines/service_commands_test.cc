@@ -325,6 +325,23 @@ TEST_F(ServiceCommands, MirrorDiscard) {
   expect_survives_faults(cat("mirror discard web node2", kConsent), expected);
 }
 
+TEST_F(ServiceCommands, MirrorDiscardWaitsForAnAttemptToConnect) {
+  given(cat(kAddMirror, kConsent));
+  for (const char* link : {"connection:Connecting", "connection:Connected replication:Off"}) {
+    host("node2").memory["split"] = "yes";
+    for (const char* name : {"node1", "node2"}) host(name).memory["next link"] = link;
+    given(cat("mirror discard web node2", kConsent));
+    EXPECT_FALSE(host("node2").memory.contains("split")) << link;
+  }
+}
+
+TEST_F(ServiceCommands, MirrorDiscardRefusesWhileTheLinkIsDown) {
+  given(cat(kAddMirror, kConsent));
+  for (const char* name : {"node1", "node2"})
+    host(name).memory["lasting link"] = "connection:Connecting";
+  EXPECT_TRUE(run(cat("mirror discard web node2", kConsent)).says("its link is down"));
+}
+
 TEST_F(ServiceCommands, MirrorConvert) {
   given(cat(kAddMirror, kConsent));
   for (const char* name : {"node1", "node2"}) {
