@@ -205,14 +205,18 @@ class Repair {
     done = mirrors::await_connection(target_, name_);
     if (done || !is_refused_by_current_keeper()) return done;
     // DRBD cannot discard the changes of a copy that is too old to have a common generation.
+    static_cast<void>(mirrors::drbdadm(target_, name_, {"disconnect"}));
     done = mirrors::tell_about_disk(target_, {"invalidate", name_});
     return done ? connect_both() : done;
   }
 
-  /// A link that is merely down would leave the target waiting for a connection.
+  /// The node that refuses first gives up, and the other may keep waiting for a connection. If the
+  /// link is merely down, both wait.
   bool is_refused_by_current_keeper() const {
-    return mirrors::read_drbd_state(target_, name_).value_or({}).connection == "StandAlone" &&
-           mirrors::read_drbd_state(*keeper_, name_).value_or({}).disk == "UpToDate";
+    const mirrors::DrbdState own = mirrors::read_drbd_state(target_, name_).value_or({});
+    const mirrors::DrbdState kept = mirrors::read_drbd_state(*keeper_, name_).value_or({});
+    return (own.connection == "StandAlone" || kept.connection == "StandAlone") &&
+           kept.disk == "UpToDate";
   }
 
   /// A start without a disk has failed, and the cluster would wait before it tries again.
