@@ -81,6 +81,25 @@ class WithWitness(MirrorTest):
         self.site.place(self.standby)
         self.assert_whole()
 
+    def test_discard_keeps_the_copy_if_the_peer_has_lost_its_address(self):
+        """DRBD then gives up the connection too, as it does with an unrelated copy, which discard would invalidate."""
+        for node in self.site.nodes:
+            node.run(f"ip address replace 10.96.0.{node.number}/24 dev eth0")
+        self.systole(self.standby, "cluster link add node1=10.96.0.1 node2=10.96.0.2", "Connecting the mirror db")
+        self.assert_whole()
+        address = f"10.96.0.{self.primary.number}/24 dev eth0"
+        self.primary.run(f"ip address del {address}")
+        try:
+            labs.wait_until(lambda: "cs:StandAlone" in self.primary.ask("cat /proc/drbd"), SECONDS, "DRBD gives up", 1)
+            self.systole(self.primary, f"mirror discard db {self.standby.name} --yes --allow-interruption",
+                         "not found on this host", code=1)
+            self.assertIn("ds:Outdated", self.standby.ask("cat /proc/drbd"))
+        finally:
+            self.primary.run(f"ip address add {address}")
+        self.assert_whole()
+        self.systole(self.standby, "cluster link remove 1")
+        self.assert_whole()
+
     def test_a_primary_from_a_snapshot_overwrites_nothing(self):
         """Both nodes boot together, so DRBD would copy from the one that was primary."""
         self.return_to_snapshot(self.primary)
