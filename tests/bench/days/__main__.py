@@ -59,6 +59,8 @@ def check_mirror_arguments(parser: argparse.ArgumentParser, args: argparse.Names
         parser.error("the mirror rows take neither other products, --stateless nor --ipmi")
     if args.stage and not all(are_mirrored):
         parser.error("only the mirror rows take --stage")
+    if args.baseline and not all(are_mirrored):
+        parser.error("only the mirror rows take --baseline")
     if args.stage and not (args.stage / "usr/sbin/pacemakerd").exists():
         parser.error(f"{args.stage} is not an installed tree: it has no usr/sbin/pacemakerd")
 
@@ -108,6 +110,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--report", action="store_true", help="with --results: run nothing")
     add("--packages", type=pathlib.Path, default="build/package", metavar="DIR", help="judge these packages, and build none")
     add("--stage", type=pathlib.Path, metavar="DIR", help="mirror rows: judge this installed tree instead of packages")
+    add("--baseline", type=pathlib.Path, metavar="DIR", help="mirror rows: first run the same days with these packages")
     add("--tolerate", default="6s", metavar="TIME", help="mirror rows: the value for 'systole cluster create' (default: 6s)")
     add("--disks", type=pathlib.Path, metavar="DIR", help="mirror rows: keep the disks of the set-up here, and use them again")
     add("--work", type=pathlib.Path, default="build/roots", metavar="DIR", help="keeps the roots and logs (default: build/roots)")
@@ -162,10 +165,12 @@ def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
     parts = []
     if any(own for _, own in plan):
         parts.append(runner.run_days(work, args.package_files, plan, args.jobs, args.results))
-    if mirrored := [day for day in days if day.row.mirrors and (Systole.name, day.label) not in known]:
+    if mirrored := [day for day in days if day.row.mirrors]:
         made = mirror_site.make_image(work, None if args.stage else args.packages)
         options = mirror_runner.Options(work, made, args.stage, args.tolerate, args.results, args.device, args.disks)
-        parts.append(mirror_runner.run_days(options, mirrored, args.jobs))
+        for each in mirror_runner.comparison(options, args.baseline) if args.baseline else [options]:
+            if missing := [day for day in mirrored if (each.product, day.label) not in known]:
+                parts.append(mirror_runner.run_days(each, missing, args.jobs))
     return [result for results, _ in parts for result in results], [error for _, errors in parts for error in errors]
 
 
@@ -187,7 +192,7 @@ def main() -> int:
     results, errors = ([], []) if args.report else run(args)
     if args.results:
         results = saved.load(args.results)
-    mirrored = [result for result in results if result.day.row.mirrors]
+    mirrored = [result for result in results if result.day.row.mirrors and result.product == Systole.name]
     for device in DEVICES:
         print_tables(device, [result for result in results if result.day.device == device])
     if errors:

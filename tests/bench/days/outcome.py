@@ -49,6 +49,9 @@ class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the 
     lost_commits: int | None = None  # None if a database could not be read
     resumed_after: float | None = None  # from the start of the fault to the end of the last outage; None if that did not end
     failovers: int = 0
+    interrupted: float | None = None  # the longest time between two commits, however short
+    waiter_told_after: float | None = None  # from the end of that time until the waiting client's connection ended, if it did
+    command_took: float | None = None  # of a planned move
     status: str | None = None  # the health before a person acts or a lasting fault ends
     findings: list[str] = dataclasses.field(default_factory=list)  # what went wrong between the steps of the fault
 

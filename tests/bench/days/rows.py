@@ -177,6 +177,8 @@ MIRROR = {f"mirror-{name}": row for name, row in {
     **ordinary_mirrored("reboot", mirror.once(mirror.reboot)),
     **{f"split-{seconds}": mirrored(f"two mirrors; a split of {seconds} s without a fence device", mirror.split_without_fencing,
                                     "all", seconds, mirrors=2) for seconds in (60, 115, 300)},
+    "move": mirrored("the service is moved", mirror.move, "serving", watch=5),
+    "drain": mirrored("the serving node is drained", mirror.drain, "serving", watch=5),
     "standby-plug": mirrored("the standby and its fence device lose power", PLUG, "idle"),
     "address-away": mirrored("the standby's address is away", mirror.of_node(mirror_network.address_away), "idle", 9),
     "primary-stalls": mirrored("the primary's disk stalls", STALL, "serving"),

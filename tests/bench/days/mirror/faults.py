@@ -9,7 +9,7 @@ from tests.harness import lab as labs
 from tests.lab import mirror_disks as disks
 from tests.lab import mirror_network as network
 from tests.lab.mirror_machines import Machine
-from tests.lab.mirror_site import DB, SECONDS, Site
+from tests.lab.mirror_site import DB, SECONDS, YES, Site
 from tests.lab.witness import Witness
 
 # A fault of several steps can yield what went wrong between them.
@@ -53,6 +53,21 @@ def reboot(node: Machine) -> None:
     """User-mode Linux cannot restart itself."""
     node.shut_down()
     node.start()
+
+
+@contextlib.contextmanager
+def move(_site: Site, node: Machine) -> Iterator[None]:
+    """An administrator moves the service away."""
+    node.run(f"systole move {DB.name} {node.peer.name} {YES}", timeout=SECONDS)
+    yield
+
+
+@contextlib.contextmanager
+def drain(_site: Site, node: Machine) -> Iterator[None]:
+    """An administrator drains the node."""
+    node.run(f"systole drain {node.name} {YES}", timeout=SECONDS)
+    yield
+    node.run(f"systole resume {node.name} {YES}", timeout=SECONDS)
 
 
 @contextlib.contextmanager

@@ -33,6 +33,8 @@ class Observations:  # pylint: disable=too-many-instance-attributes  # Each has 
     notes: Sequence[tuple[float, str]] = ()
     restarts: int | None = None
     findings: Sequence[str] = ()
+    waiter_ended: float | None = None  # when the client that waits for a reply lost its connection
+    command_took: float | None = None
 
 
 def gaps(times: Iterable[float], period: Period) -> list[Period]:
@@ -45,6 +47,13 @@ def gaps(times: Iterable[float], period: Period) -> list[Period]:
 def outages(seen: Observations) -> list[Period]:
     """The periods in which some mirror served neither of its clients."""
     return health.merged(gap for sides in seen.commits.values() for gap in gaps(itertools.chain(*sides), seen.day))
+
+
+def longest_silence(seen: Observations) -> Period:
+    """The longest time without a commit to the first mirror. A planned move can be too short to count as an outage."""
+    begin, end = seen.day
+    times = sorted(time for time in itertools.chain(*next(iter(seen.commits.values()))) if begin < time < end)
+    return max(itertools.pairwise([begin, *times, end]), key=lambda period: period[1] - period[0])
 
 
 def two_writers(seen: Observations) -> int:
@@ -61,6 +70,7 @@ def judge(seen: Observations, hung: Sequence[str] = ()) -> Outcome:
     """`hung` has the nodes that would not have run again."""
     periods, (began, ended) = outages(seen), seen.day
     resumed = periods[-1][1] if periods else began
+    silent_from, silent_until = longest_silence(seen)
     return Outcome(lost=health.seconds(periods), moved_after=None, answered_after=None,
                    fenced_alive=[change.node for change in seen.changes
                                  if change.is_fencing and not (change.node in hung and change.before is State.PAUSED)],
@@ -68,6 +78,8 @@ def judge(seen: Observations, hung: Sequence[str] = ()) -> Outcome:
                    needs_person=seen.needs_person, falsely_healthy=health.falsely_healthy(periods, seen.readings),
                    lost_commits=seen.lost_commits, resumed_after=resumed - began if resumed < ended else None,
                    failovers=seen.promotions, status=seen.status, restarts=seen.restarts, findings=list(seen.findings),
+                   interrupted=silent_until - silent_from, command_took=seen.command_took,
+                   waiter_told_after=None if seen.waiter_ended is None else seen.waiter_ended - silent_until,
                    reset=[change.node for change in seen.changes if change.is_reset])
 
 

@@ -53,6 +53,15 @@ class Judgement(unittest.TestCase):
         days = [Result("systole", rows.draw("mirror-hang", count), judged(lost_commits=count)) for count in (7, 0)]
         self.assertRegex(report.table(days), r"mirror-hang \| 2 +\| 7 .*failed")
 
+    def test_a_short_interruption_is_measured_although_it_is_no_outage(self) -> None:
+        found = judged(commits={"db": [range(11), range(12, 100)]}, waiter_ended=12.25)
+        self.assertEqual((found.lost, found.interrupted, found.waiter_told_after), (0, 2, 0.25))
+
+    def test_the_baseline_has_its_own_line_and_gives_the_ratio(self) -> None:
+        days = [Result(product, rows.draw("mirror-move", 0), judged(commits={"db": [range(11), range(back, 100)]}, restarts=1))
+                for product, back in ((report.BASELINE, 18), ("systole", 12))]
+        self.assertRegex(report.table(days), r"baseline \| 1 +\| 8.00 .*\n.* systole +\| 1 +\| 2.00, 0.25x .* never in 1")
+
 
 class Plan(unittest.TestCase):
     """The rows, and what the person may do in them."""

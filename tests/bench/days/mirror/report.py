@@ -1,6 +1,5 @@
 """The text of the mirror's results: a line and a timeline for each day, and a table of all days."""
 
-import itertools
 import textwrap
 from collections.abc import Sequence
 
@@ -9,6 +8,9 @@ from tests.bench.days.mirror import outcome as outcomes
 from tests.bench.days.outcome import Outcome
 from tests.bench.days.results import Result
 
+# The product's name in the results of the packages that --baseline names.
+BASELINE = "baseline"
+SPEED_COLUMNS = ("row", "product", "days", "longest silence, s", "command, s", "waiting client told, s after the first commit")
 COLUMNS = ("row", "days", "lost commits", report.FALSELY_HEALTHY, "lost, s", "resumed, s", "failovers", "fenced alive",
            "reset", "two writers, s", "status", "person", "")
 
@@ -25,10 +27,23 @@ def resumed(days: Sequence[Outcome]) -> str:
     return "never" if None in times else report.spread(times, 1)
 
 
+def values(days: Sequence[Outcome], field: str) -> list[float]:
+    """One figure of the days that have it."""
+    return [value for each in days if (value := getattr(each, field)) is not None]
+
+
+def told(days: Sequence[Outcome]) -> str:
+    """When the waiting client's connection ended. A negative time is before the first new commit."""
+    times = values(days, "waiter_told_after")
+    untold = sum(each.waiter_told_after is None and bool(each.restarts) for each in days)
+    return ", ".join(filter(None, [times and report.spread(times, 2), untold and f"never in {untold}"])) or "-"
+
+
 def line(result: Result) -> str:
     """The line of any day, with the figures that only a mirror has."""
     outcome = result.outcome
     return (f"{'FAILED: ' if outcomes.has_failed(outcome) else ''}{report.line(result)}; lost commits: {lost_commits([outcome])};"
+            f" longest silence: {report.spread(values([outcome], 'interrupted'), 2)}; waiting client told: {told([outcome])};"
             f" resumed: {resumed([outcome])}; failovers: {outcome.failovers}; status: {outcome.status or 'not available'}")
 
 
@@ -52,8 +67,18 @@ def cells(days: Sequence[Outcome]) -> list[object]:
             sum(bool(each.needs_person) for each in days), "**failed**" if any(map(outcomes.has_failed, days)) else ""]
 
 
+def speed_cells(days: Sequence[Outcome], baseline: Sequence[Outcome]) -> list[object]:
+    """The times of one product in one row, with their ratios to those of the baseline."""
+    return [len(days), *(report.compared(values(days, field), values(baseline, field)) for field in ("interrupted", "command_took")),
+            told(days)]
+
+
 def table(results: Sequence[Result]) -> str:
-    """A Markdown table with a line for each row. It is empty without results."""
-    groups = itertools.groupby(sorted(results, key=lambda each: each.day.name), lambda each: each.day.name)
-    lines = [(name, *map(str, cells([each.outcome for each in days]))) for name, days in groups]
-    return report.markdown([COLUMNS, *lines]) if lines else ""
+    """Two Markdown tables: the harm in each row, and the times beside those of the baseline. It is empty without results."""
+    groups: dict[tuple[str, str], list[Outcome]] = {}
+    for result in sorted(results, key=lambda each: (each.day.name, each.product)):
+        groups.setdefault((result.day.name, result.product), []).append(result.outcome)
+    harm = [(name, *map(str, cells(days))) for (name, product), days in groups.items() if product != BASELINE]
+    speed = [(name, product, *map(str, speed_cells(days, [] if product == BASELINE else groups.get((name, BASELINE), []))))
+             for (name, product), days in groups.items()]
+    return f"{report.markdown([COLUMNS, *harm])}\n\n{report.markdown([SPEED_COLUMNS, *speed])}" if groups else ""

@@ -15,11 +15,14 @@ from tests.bench.days.mirror import faults, outcome, report, trial
 from tests.bench.days.rows import Day
 from tests.bench.days.runner import LOGS, SITE_ERRORS, workers
 from tests.bench.days.site import WITH_WITNESS, WITNESS_AND_IPMI
+from tests.harness import lab as labs
 from tests.harness import machines
 from tests.lab import image
-from tests.lab.mirror_site import SECOND, YES, Site
+from tests.lab.mirror_site import KIND, SECOND, YES, Site
 
 NODE_LOGS = ("journal.log", "console.log", "var-log/pacemaker/pacemaker.log")
+# Reading the status slows a takeover down on these machines, so a comparison of times does it only in a long outage.
+UNDISTURBED_SECONDS = 20
 # How many batches the workers have taken. They inherit it.
 TAKEN = multiprocessing.get_context("fork").Value("i")
 
@@ -35,6 +38,8 @@ class Options:
     results_file: pathlib.Path | None
     device: str
     disks: pathlib.Path | None  # keeps the set-ups for later runs
+    product: str = Systole.name  # for the results and the logs
+    status_after: float = outcome.GAP_SECONDS  # how long an outage lasts before the status is read
 
     def new_site(self) -> Site:
         """A process has one site at a time."""
@@ -45,7 +50,7 @@ class Options:
 
 
 @contextlib.contextmanager
-def logging(site: Site, work: pathlib.Path, name: str) -> Iterator[list[str]]:
+def logging(site: Site, options: Options, name: str) -> Iterator[list[str]]:
     """At the end, saves the texts of the yielded list, and all that the nodes and their kernels have logged since."""
     files = [node.directory / file for node in site.nodes for file in NODE_LOGS]
     offsets = {file: file.stat().st_size for file in files if file.exists()}
@@ -56,7 +61,7 @@ def logging(site: Site, work: pathlib.Path, name: str) -> Iterator[list[str]]:
         texts += [f"== {file.relative_to(site.lab.directory)}\n"
                   f"{file.read_bytes()[offsets.get(file, 0):].decode(errors='replace')}"
                   for file in files if file.exists()]
-        (work / LOGS / f"{Systole.name}-{name}.log").write_text("\n\n".join(texts))
+        (options.work / LOGS / f"{options.product}-{name}.log").write_text("\n\n".join(texts))
 
 
 def divide(days: Sequence[Day]) -> list[list[Day]]:
@@ -116,8 +121,9 @@ class Worker:
         """Records and prints the result. Returns the text for the log."""
         began = time.monotonic()
         day = self.prepare(site, day)
-        seen = trial.observe(site, day)
-        result = saved.Result(Systole.name, day, outcome.judge(seen, day.victims if day.row.fault is faults.hang else ()))
+        seen = trial.observe(site, day, self.options.status_after)
+        result = saved.Result(self.options.product, day,
+                              outcome.judge(seen, day.victims if day.row.fault is faults.hang else ()))
         self.mirrors = 0 if day.row.leaves_damage else day.row.mirrors
         self.results.append(result)
         if self.options.results_file:
@@ -131,10 +137,10 @@ class Worker:
             site = stack.enter_context(self.options.new_site())
             for day in self.days():
                 try:
-                    with logging(site, self.options.work, day.label) as texts:
+                    with logging(site, self.options, day.label) as texts:
                         texts.append(self.run_day(site, day))
                 except SITE_ERRORS as error:
-                    self.errors.append(f"{Systole.name} {day.label}: {error}")
+                    self.errors.append(f"{self.options.product} {day.label}: {error}")
                     print(f"ERROR: {self.errors[-1]}", flush=True)
                     # A part of the fault may still be in effect.
                     stack.close()
@@ -153,11 +159,21 @@ def make_disks(options: Options, folder: pathlib.Path) -> None:
     if (folder / "complete").exists():
         return
     began = time.monotonic()
-    with options.new_site() as site, logging(site, options.work, "mirror-set-up"):
+    with options.new_site() as site, logging(site, options, "mirror-set-up"):
         site.set_up(f"--tolerate {options.tolerate}")
         site.save(folder)
     (folder / "complete").touch()
     print(f"The set-up of the mirror took {time.monotonic() - began:.0f} s.", flush=True)
+
+
+def comparison(options: Options, packages: pathlib.Path) -> list[Options]:
+    """The sites with the packages of another folder, and those of `options`. Raises LabError if the folder has none."""
+    files = sorted(packages.resolve().glob("systole*.deb"))
+    if not files:
+        raise labs.LabError(f"no packages in {packages}")
+    made = image.install(files, options.work, KIND, report.BASELINE)
+    ours = dataclasses.replace(options, status_after=UNDISTURBED_SECONDS)
+    return [dataclasses.replace(ours, made=made, stage=None, product=report.BASELINE), ours]
 
 
 def run_days(options: Options, days: Sequence[Day], jobs: int) -> tuple[list[saved.Result], list[str]]:

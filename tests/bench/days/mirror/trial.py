@@ -1,17 +1,20 @@
 """Puts a mirror site through one day: the fault, the return of the service, and the return of the second copy."""
 
 import contextlib
+import dataclasses
 import time
 from collections.abc import Callable, Sequence
 
 from tests.bench.days import health
 from tests.bench.days.mirror import faults, outcome, power_log, witness_faults
 from tests.bench.days.mirror.person import Person
+from tests.bench.days.mirror.waiting_client import WaitingClient
 from tests.bench.days.rows import Day
 from tests.bench.days.server import Change
 from tests.bench.days.site import WITNESS
 from tests.bench.days.trial import at_once, end_faults
 from tests.harness import lab as labs
+from tests.lab import mirror_network
 from tests.lab.mirror_clients import Clients
 from tests.lab.mirror_machines import PROMOTION
 from tests.lab.mirror_site import DB, SECOND, SECONDS, Site
@@ -23,6 +26,7 @@ AFTERMATH_SECONDS = 30
 # How long the cluster has for a repair, after the end of the fault or a person's command.
 REPAIR_SECONDS = 75
 SPLITS = (faults.split, faults.split_without_fencing, witness_faults.wipe_and_split)
+COMMANDS = (faults.move, faults.drain)
 
 
 def becomes_true(condition: Callable[[], object], seconds: float, interval: float = 2) -> bool:
@@ -46,9 +50,9 @@ class Trial:
         machine = self.site.witness if victim == WITNESS else self.site.lab.node(victim)
         self.findings.extend(cause.enter_context(self.day.row.fault(self.site, machine)) or [])
 
-    def is_served(self) -> bool:
-        """Whether each mirror has a client that commits."""
-        return all(each.is_served(outcome.GAP_SECONDS) for each in self.clients)
+    def is_served(self, within: float = outcome.GAP_SECONDS) -> bool:
+        """Whether each mirror has a client that has committed in the last seconds."""
+        return all(each.is_served(within) for each in self.clients)
 
     def is_calm(self) -> bool:
         """Whether the clients have had no outage, and no machine has gone off or on lately."""
@@ -139,6 +143,7 @@ class Trial:
         return self.observations(
             (began, ended), readings, promotions=self.promotions() - promotions, both_off=both_off, status=status,
             apart=(in_effect, ending) if day.row.fault in SPLITS else None,
+            command_took=in_effect - began if day.row.fault in COMMANDS else None,
             served_by=site.roles()[0].name if self.is_served() else None)
 
     def observations(self, fault: health.Period, readings: list[health.Reading], **more) -> outcome.Observations:
@@ -150,14 +155,19 @@ class Trial:
             restarts=sum(each.restarts() for each in self.clients), **more)
 
 
-def observe(site: Site, day: Day) -> outcome.Observations:
-    """Runs a day on a site that is ready, and has the day's mirrors."""
+def observe(site: Site, day: Day, status_after: float) -> outcome.Observations:
+    """Runs a day on a site that is ready, and has the day's mirrors. The status is read once an outage lasts `status_after` seconds."""
     site.set_power_off_seconds(day.power_off)
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(Clients(site, mirror)) for mirror in (DB, SECOND)[:day.row.mirrors]]
+        # On the standby's side of a split, the client is the one that a takeover leaves behind.
+        side = mirror_network.side_of(site.lab.node(day.serving).peer)
+        waiter = stack.enter_context(WaitingClient(site.lab.directory).running(side, DB.address))
         time.sleep(day.row.warm_up + day.phase)
+        labs.wait_until(waiter.is_waiting, 60, "a client waits for a reply", 0.5)
         labs.wait_until(lambda: all(each.times(node.name) for each in clients for node in site.nodes), 60,
                         "all clients commit before the fault", 0.5)
         trial = Trial(site, day, clients, stack.enter_context(power_log.recording(site)))
         readers = {node.name: lambda node=node: node.status().get("health") for node in site.nodes}
-        return trial.run(stack.enter_context(health.polling(readers, lambda: not trial.is_served(), POLL_SECONDS)))
+        seen = trial.run(stack.enter_context(health.polling(readers, lambda: not trial.is_served(status_after), POLL_SECONDS)))
+        return dataclasses.replace(seen, waiter_ended=waiter.ended())
