@@ -1,6 +1,6 @@
 """The case `database` of the failover benchmark: PostgreSQL's primary loses power, on machines with kernels of their own.
 
-Systole runs the recipe for PostgreSQL, and so does its release 0.4.
+Systole runs the recipe for PostgreSQL, and so does its release 0.6.
 Debian's Patroni runs in synchronous mode and otherwise with its defaults, with etcd on a
 third machine. The same client writes to all; for Patroni it tries both nodes, so that no proxy adds time.
 """
@@ -19,7 +19,7 @@ from tests.lab.service_machines import SECONDS, Machines, SqlClient
 
 LIMIT = 0.5
 RATE_SECONDS = 10
-RELEASE_4 = pathlib.Path("build/release-4/stage")
+RELEASE_6 = pathlib.Path("build/release-6/unpacked")
 PATRONI_CONF = """scope: shop
 name: {name}
 restapi: {{listen: "0.0.0.0:8008", connect_address: "{address}:8008"}}
@@ -119,13 +119,13 @@ def with_patroni(runs: int) -> Figures:
 
 
 def compare(args: argparse.Namespace) -> bool:
-    """Returns false if Systole's outage is more than half of Patroni's, or longer than that of release 0.4."""
+    """Returns false if Systole's outage is more than half of Patroni's, or longer than that of release 0.6."""
     os.environ.update(LAB_NAME=args.lab, LAB_WORK=str(pathlib.Path("build/roots").resolve()))
-    figures = {comparison.SYSTOLE: with_systole(args.stage, args.runs), "release 0.4": with_systole(RELEASE_4, args.runs),
+    figures = {comparison.SYSTOLE: with_systole(args.stage, args.runs), "release 0.6": with_systole(RELEASE_6, args.runs),
                "Patroni": with_patroni(args.runs)}
     comparison.show("power-off: the client's outage", comparison.milliseconds({side: each[0] for side, each in figures.items()}))
     comparison.show("commits per second of one client", {side: f"{each[1]:.0f}" for side, each in figures.items()})
     ours, earlier, theirs = (statistics.median(each[0]) for each in figures.values())
-    is_no_slower = comparison.show("Systole's outage over that of 0.4", {"ratio": f"{ours / earlier:.2f}"}, ours > earlier)
+    is_no_slower = comparison.show("Systole's outage over that of 0.6", {"ratio": f"{ours / earlier:.2f}"}, ours > earlier)
     is_quick = comparison.show("Systole's outage over Patroni's", {"ratio": f"{ours / theirs:.2f}"}, ours > LIMIT * theirs)
     return bool(is_no_slower and is_quick)

@@ -1,6 +1,6 @@
 """Measures `systole what-if` as a whole process on a generated cluster.
 
-usage: python3 -m tests.bench.what_if --build DIR [--baseline DIR] [--release-2 DIR] [--runs N] [--nodes N] [--resources N]
+usage: python3 -m tests.bench.what_if --build DIR [--baseline DIR] [--runs N] [--nodes N] [--resources N]
 
 Prints the medians of the wall-clock and processor time. The exit status is 1 for a regression, or if the programs
 disagree about a failure.
@@ -19,7 +19,6 @@ from tests.bench import comparison
 
 # The name and the options.
 JOBS = (("all node failures", ("--failures", "node")), ("all single failures", ()))
-RELEASE_2 = "release 0.2"
 
 
 def measure(command):
@@ -42,7 +41,6 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, required=True)
     comparison.add_baseline_option(parser)
-    parser.add_argument("--release-2", type=comparison.installed_tree, metavar="DIR", help="installed tree of release 0.2")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--nodes", type=int, default=16)
     parser.add_argument("--resources", type=int, default=500)
@@ -50,8 +48,6 @@ def main():
     programs = {comparison.SYSTOLE: args.build / "bin/systole"}
     if args.baseline:
         programs[comparison.BASELINE] = args.baseline / "usr/sbin/systole"
-    if args.release_2:
-        programs[RELEASE_2] = args.release_2 / "usr/sbin/systole"
     kept = True
     with tempfile.NamedTemporaryFile(suffix=".xml") as cib:
         generator = args.build / "bin/policy_bench_cluster"

@@ -1,12 +1,9 @@
-"""`systole fence-test` with the lab's power switch. LAB_RELEASE_1 names an installed tree of an earlier release."""
+"""`systole fence-test` with the lab's power switch."""
 
-import contextlib
 import json
 import os
 import socket
-import sqlite3
 import subprocess
-import unittest
 import urllib.request
 
 from tests.cluster.node_dashboard import NodeDashboard
@@ -15,7 +12,6 @@ from tests.harness import lab as labs
 from tests.harness.cluster import FENCING, SETTLE_SECONDS, ClusterTest, configuration
 from tests.harness.operated import OperatedTest
 
-EARLIER = os.environ.get("LAB_RELEASE_1")
 VALIDATE = "import json, sys, jsonschema; jsonschema.validate(json.load(sys.stdin), json.load(open(sys.argv[1])))"
 ACLS = """<acls>
   <acl_role id="reader"><acl_permission id="reader-all" kind="read" xpath="/cib"/></acl_role>
@@ -59,13 +55,6 @@ def summary(report):
 def recorded(node):
     """The fence tests in a node's history."""
     return [event for event in history.entries(node, "events") if event["kind"] == "fence_test"]
-
-
-def stored_verdicts(node):
-    """The number of events in a node's database that have the verdict "working"."""
-    path = node.directory / "var-lib-pacemaker/history/history.db"
-    with contextlib.closing(sqlite3.connect(f"file:{path}?mode=ro", uri=True)) as database:
-        return sum(b"working" in body for body, in database.execute("SELECT CAST(body AS BLOB) FROM events"))
 
 
 class Devices(ClusterTest):
@@ -176,29 +165,3 @@ class AbsentNodes(OperatedTest):
         status, report = fence_test(node1)
         self.assertEqual((status, report["not_tested_from"]), (0, [{"node": "node3", "reason": "offline"}]))
         self.assertEqual(summary(report)["node3"], "working fencing@node1=off fencing@node2=off")
-
-    @unittest.skipUnless(EARLIER, "needs a build of an earlier release: ./dev upgrade")
-    def test_a_node_of_an_earlier_release(self):
-        """It gets no message, keeps its processes, and opens its history after the upgrade."""
-        new, _, old = self.lab.nodes
-        old.stage = EARLIER
-        self.form()
-        programs = ("pacemaker-fenced", "pacemaker-controld", "systole-recorder")
-        processes = [old.pids(program) for program in programs]
-        report = fence_test(new)[1]
-        self.assertEqual(report["not_tested_from"], [{"node": "node3", "reason": "unsupported"}])
-        self.assertEqual(summary(report)["node1"], "working fencing@node2=on")
-        new.add("afterwards")
-        self.settle()
-        if processes[-1]:
-            self.until(lambda: stored_verdicts(old) == 3, "the old recorder keeps the events that it cannot read")
-            self.until(lambda: "afterwards" in json.dumps(history.entries(old, "events")), "the old recorder goes on")
-        self.assertEqual([old.pids(program) for program in programs], processes)
-        self.assertNotIn("is ignored", old.log())
-
-        old.shut_down()
-        old.stage = None
-        old.boot()
-        self.wait_for_coordinator()
-        self.until(lambda: len(recorded(old)) == 3, "the upgraded node has the test")
-        self.until(lambda: not fence_test(old)[1]["not_tested_from"], "the upgraded node takes part")

@@ -1,10 +1,8 @@
 """The history on real nodes: what it shows, that every node has it, and that the cluster never depends on it."""
 
 import json
-import os
 import re
 import subprocess
-import unittest
 from datetime import datetime
 from time import sleep
 
@@ -229,27 +227,6 @@ class Timeline(HistoryTest):
         self.assertNotIn("hidden", seen, "the rule holds for a deleted resource too")
         self.assertEqual(as_user(4002, "systole", "history").returncode, 77)
         self.assertNotEqual(as_user(4001, "cat", DATABASE).returncode, 0)
-
-
-@unittest.skipUnless("LAB_RELEASE_3" in os.environ, "needs a build of an earlier release: ./dev upgrade")
-class BesideEarlierRelease(HistoryTest):
-    """One node does not know the name of the person behind sudo."""
-
-    def test_the_old_node_applies_and_records_what_names_a_person(self):
-        """It keeps its processes."""
-        new, old, victim = self.lab.nodes
-        old.stage = os.environ["LAB_RELEASE_3"]
-        self.form(resources="")
-        programs = ("pacemaker-fenced", "pacemaker-controld", "systole-recorder")
-        processes = [old.pids(program) for program in programs]
-        new.run("crm_attribute --name enable-acl --update true")
-        new.run("SUDO_USER=ann crm_attribute --name colour --update violet")
-        self.until(lambda: "violet" in old.run("cibadmin --query").stdout, "the old node has the change")
-        new.run(f"SUDO_USER=ann systole fence node {victim.name} --yes")
-        for text in ("violet", "'client': 'systole."):
-            self.until(lambda wanted=text: wanted in str(history.entries(old, "events")), f"the old history has {text}")
-        self.assertEqual([old.pids(program) for program in programs], processes)
-        self.assertNotIn("is ignored", old.log())
 
 
 class Unobserved(HistoryTest):

@@ -1,4 +1,4 @@
-"""Mirrors that the packages of earlier releases have made go through a rolling upgrade."""
+"""Mirrors that the packages of release 0.6 have made go through a rolling upgrade."""
 
 import os
 import pathlib
@@ -8,25 +8,22 @@ import unittest
 from tests.harness import lab as labs
 from tests.lab import image, witness
 from tests.lab.mirror_clients import Clients
-from tests.lab.mirror_site import DB, KIND, SECOND, SECONDS, YES, Site
+from tests.lab.mirror_site import DB, KIND, SECOND, SECONDS, Site
 from tests.lab.mirror_test_case import MirrorTest
-
-CHECK = "check --ignore single-link"
 
 
 class UpgradeTest(MirrorTest):
     """The client commits throughout."""
 
-    release: int
     has_witness = False
 
     @classmethod
     def setUpClass(cls):
-        folder = os.environ.get(f"LAB_RELEASE_{cls.release}_PACKAGES")
+        folder = os.environ.get("LAB_RELEASE_6_PACKAGES")
         if not folder:
-            raise unittest.SkipTest(f"it needs the packages of release 0.{cls.release}: run ./dev lab")
+            raise unittest.SkipTest("it needs the packages of release 0.6: run ./dev lab")
         packages = sorted(pathlib.Path(folder).glob("systole*.deb"))
-        made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, f"release-{cls.release}")
+        made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, "release-6")
         cls.site = cls.enterClassContext(Site.create(os.environ["LAB_NAME"], made))
         for node in cls.site.nodes:
             node.use_plain_disks()
@@ -54,10 +51,8 @@ class UpgradeTest(MirrorTest):
         self.assert_whole()
 
 
-class UpgradeFrom5(UpgradeTest):
+class UpgradeFrom6(UpgradeTest):
     """Two mirrors, so that each finds the other's copy under its name."""
-
-    release = 5
 
     def test_every_row_survives_swapped_disks(self):
         """One node is upgraded with its services running, and one without."""
@@ -94,10 +89,9 @@ class UpgradeFrom5(UpgradeTest):
                 self.assertEqual(clients.lost(), set())
 
 
-class UpgradeFrom5WithWitness(UpgradeTest):
+class UpgradeFrom6WithWitness(UpgradeTest):
     """The witness is the only fencing."""
 
-    release = 5
     has_witness = True
 
     def test_every_row_survives_a_pulled_plug_halfway(self):
@@ -118,33 +112,3 @@ class UpgradeFrom5WithWitness(UpgradeTest):
         self.assertIn("holder=", victim.peer.ask(witness.REPORT))
         victim.start()
         self.assert_whole()
-
-
-class UpgradeFrom4(UpgradeTest):
-    """The mirror has LINBIT's agent until its conversion."""
-
-    release = 4
-
-    def test_every_row_survives(self):
-        """The converted mirror then fails over."""
-        self.upgrade(self.standby)
-        self.systole(self.standby, f"mirror convert db {YES}", "upgrade Systole there first", code=1)
-        self.upgrade(self.primary)
-        self.swap_disks(self.site.roles()[1])
-        node = self.site.roles()[0]
-        # Release 0.4 gave its units no guards, so the first repetition adds them.
-        self.systole(node, DB.add_command.removeprefix("systole "), "0 changes, 0 actions")
-        self.systole(node, DB.add_command.removeprefix("systole "), "No changes")
-        self.systole(node, "config show --services", "mirror: /dev/")
-        self.systole(node, "config show --services | systole plan --prune -", "No changes")
-        self.systole(node, CHECK, "systole mirror convert db", code=2)
-        resyncs = node.run("dmesg").stdout.count("Began resync")
-        self.systole(node, f"mirror convert db {YES}")
-        self.assert_whole()
-        self.assertEqual(node.run("dmesg").stdout.count("Began resync"), resyncs)
-        self.assertEqual(self.site.roles()[0], node)
-        self.systole(node, CHECK, "0 errors, 0 warnings")
-        for command in (f"mirror convert db {YES}", DB.add_command.removeprefix("systole ")):
-            self.systole(node, command, "No changes")
-        node.kill()
-        self.assert_whole([node])

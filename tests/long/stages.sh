@@ -116,14 +116,14 @@ long_mutants() { # planted bugs that the tests must find, and earlier fixes that
 }
 
 long_cluster() { # the cluster tests that the default run skips, except those of the next two stages
-    run_skipped_cluster_tests -v '^test_(recipes|rolling_upgrade|fence_test|history\.BesideEarlierRelease)'
+    run_skipped_cluster_tests -v '^test_(recipes|rolling_upgrade)'
 }
 
 long_recipes() { # the recipes that need no kernel of their own
     run_skipped_cluster_tests '^test_recipes'
 }
 
-long_upgrade() { # rolling upgrades from all earlier releases
+long_upgrade() { # rolling upgrades from release 0.6
     verb_upgrade
 }
 

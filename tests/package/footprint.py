@@ -15,7 +15,7 @@ MOST_INSTALLED_MIB = 35
 MOST_ADDED_MB = 400
 # The installer's tasks "standard system utilities" and "SSH server".
 SERVER = "'?priority(important)' '?priority(standard)' openssh-server"
-RELEASE_5 = os.environ.get("LAB_RELEASE_5_PACKAGES")
+RELEASE_6 = os.environ.get("LAB_RELEASE_6_PACKAGES")
 ADDRESS = """<primitive id="address" class="ocf" provider="systole" type="ip"><instance_attributes id="address-parameters">
 <nvpair id="address-ip" name="ip" value="10.99.9.100"/></instance_attributes>
 <operations><op id="address-monitor" name="monitor" interval="100ms" timeout="60s"/></operations></primitive>"""
@@ -110,11 +110,11 @@ def upgrade_while_monitoring(node: machines.Machine) -> None:
 
 
 def upgrade(lab: scenarios.Lab) -> None:
-    """A running node gets these packages over those of release 0.5, and then over themselves."""
-    assert RELEASE_5
+    """A running node gets these packages over those of release 0.6, and then over themselves."""
+    assert RELEASE_6
     root = lab.root("upgrade")
     root.file("/earlier").mkdir()
-    for package in pathlib.Path(RELEASE_5).glob("systole*.deb"):
+    for package in pathlib.Path(RELEASE_6).glob("systole*.deb"):
         shutil.copy(package, root.file("/earlier"))
     for package in lab.packages:
         roots.newer(package, root.file("/next"))
@@ -132,4 +132,4 @@ def upgrade(lab: scenarios.Lab) -> None:
 
 
 TESTS = {"size": size, "recommends": recommends, "missing": missing, "autoremove": autoremove,
-         **({"upgrade": upgrade} if RELEASE_5 else {})}
+         **({"upgrade": upgrade} if RELEASE_6 else {})}

@@ -1,4 +1,4 @@
-"""Services that release 0.5 has made go through an upgrade in maintenance."""
+"""Services that release 0.6 has made go through an upgrade in maintenance."""
 
 import copy
 import pathlib
@@ -8,7 +8,7 @@ from tests.harness import root as roots
 from tests.package import containers, engines, founding, guests, rack, scenarios
 from tests.package.cluster_commands import FORCED, expect_exit
 from tests.package.engines import ADD
-from tests.package.footprint import RELEASE_5
+from tests.package.footprint import RELEASE_6
 
 PROJECT = """\
 services:
@@ -34,10 +34,10 @@ def add_services(site: rack.Rack) -> None:
 
 
 def upgrade_services(lab: scenarios.Lab) -> None:
-    """No service restarts, and the file of release 0.5 describes them as before."""
-    assert RELEASE_5
+    """No service restarts, and the file of release 0.6 describes them as before."""
+    assert RELEASE_6
     earlier = copy.copy(lab)
-    earlier.packages = sorted(pathlib.Path(RELEASE_5).glob("systole*.deb"))
+    earlier.packages = sorted(pathlib.Path(RELEASE_6).glob("systole*.deb"))
 
     def prepare(root: roots.Root) -> None:
         containers.prepare(root)
@@ -65,4 +65,4 @@ def upgrade_services(lab: scenarios.Lab) -> None:
         engines.expect_on(site, guests.qemu("wiki"), 2)
 
 
-TESTS = {"upgrade-services": upgrade_services} if RELEASE_5 else {}
+TESTS = {"upgrade-services": upgrade_services} if RELEASE_6 else {}
