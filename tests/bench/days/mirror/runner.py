@@ -50,7 +50,7 @@ class Options:
 
 
 @contextlib.contextmanager
-def logging(site: Site, options: Options, name: str) -> Iterator[list[str]]:
+def logging(site: Site, work: pathlib.Path, name: str, product: str = Systole.name) -> Iterator[list[str]]:
     """At the end, saves the texts of the yielded list, and all that the nodes and their kernels have logged since."""
     files = [node.directory / file for node in site.nodes for file in NODE_LOGS]
     offsets = {file: file.stat().st_size for file in files if file.exists()}
@@ -61,7 +61,7 @@ def logging(site: Site, options: Options, name: str) -> Iterator[list[str]]:
         texts += [f"== {file.relative_to(site.lab.directory)}\n"
                   f"{file.read_bytes()[offsets.get(file, 0):].decode(errors='replace')}"
                   for file in files if file.exists()]
-        (options.work / LOGS / f"{options.product}-{name}.log").write_text("\n\n".join(texts))
+        (work / LOGS / f"{product}-{name}.log").write_text("\n\n".join(texts))
 
 
 def divide(days: Sequence[Day]) -> list[list[Day]]:
@@ -137,7 +137,7 @@ class Worker:
             site = stack.enter_context(self.options.new_site())
             for day in self.days():
                 try:
-                    with logging(site, self.options, day.label) as texts:
+                    with logging(site, self.options.work, day.label, self.options.product) as texts:
                         texts.append(self.run_day(site, day))
                 except SITE_ERRORS as error:
                     self.errors.append(f"{self.options.product} {day.label}: {error}")
@@ -159,7 +159,7 @@ def make_disks(options: Options, folder: pathlib.Path) -> None:
     if (folder / "complete").exists():
         return
     began = time.monotonic()
-    with options.new_site() as site, logging(site, options, "mirror-set-up"):
+    with options.new_site() as site, logging(site, options.work, "mirror-set-up", options.product):
         site.set_up(f"--tolerate {options.tolerate}")
         site.save(folder)
     (folder / "complete").touch()
