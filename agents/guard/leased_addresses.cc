@@ -7,6 +7,7 @@
 
 #include "agents/native/ip/neighbours.h"
 #include "lib/base/log.h"
+#include "lib/model/witness_times.h"
 #include "lib/model/word_record.h"
 #include "lib/netlink/links.h"
 #include "lib/process/boot_clock.h"

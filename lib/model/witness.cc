@@ -23,6 +23,7 @@ constexpr auto kWitnessReportFields = std::to_array<WordField<WitnessReport>>({
     {.name = "unlisted", .text = &WitnessReport::unlisted},
     {.name = "peer-unleased", .flag = &WitnessReport::is_peer_unleased},
     {.name = "shared-link", .text = &WitnessReport::shared_link},
+    {.name = "clone", .flag = &WitnessReport::has_clone},
 });
 
 constexpr auto kTroubleClauses = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -33,6 +34,7 @@ constexpr auto kTroubleClauses = std::to_array<std::pair<std::string_view, std::
     {witness_trouble::kMissing, "the witness has lost its record"},
     {witness_trouble::kRolledBack, "the witness has returned to an older record"},
     {witness_trouble::kReadOnly, "the witness is full, or too slow to write"},
+    {witness_trouble::kDisplaced, "another machine uses the witness under this node's name"},
 });
 
 }  // namespace

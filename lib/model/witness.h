@@ -1,6 +1,5 @@
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,13 +21,6 @@ inline constexpr std::string_view kWitnessConsent = "writes-only-to-mirror";
 /// The transient node attribute with a WitnessReport. The node's fencer publishes it.
 inline constexpr std::string_view kWitnessAttribute = "#systole-witness";
 
-/// A node may serve for this long after a question that the peer or the witness has confirmed.
-inline constexpr std::chrono::seconds kWitnessLease{4};
-/// A node that may go on alone waits for the peer's lease and this margin.
-inline constexpr std::chrono::seconds kWitnessMargin{2};
-/// The node that runs less asks for the record this much later.
-inline constexpr std::chrono::seconds kWitnessHeadStart{1};
-
 /// The values of WitnessReport::trouble. With any of them, the node cannot take the record.
 namespace witness_trouble {
 inline constexpr std::string_view kNoGuard = "no-guard";  ///< not running, or not configured
@@ -38,6 +30,8 @@ inline constexpr std::string_view kRefused = "refused";   ///< TLS or a permissi
 inline constexpr std::string_view kMissing = "missing";   ///< no record, or an unreadable one
 inline constexpr std::string_view kRolledBack = "rolled-back";
 inline constexpr std::string_view kReadOnly = "read-only";  ///< it is full, or too slow to write
+/// Another machine with this node's name has the better claim to the record.
+inline constexpr std::string_view kDisplaced = "displaced";
 }  // namespace witness_trouble
 
 /// What the guard of one node knows.
@@ -55,8 +49,6 @@ struct WitnessReport {
   bool is_held = false;
   bool hears_peer = false;                ///< the peer's guard answers
   std::optional<std::int64_t> expires{};  ///< the first end of a certificate, in Unix time
-
-  // Release 0.5 reports none of the following.
   /// The mirrors whose copy on this node is not listed as current, separated by commas.
   std::string unlisted{};
   /// The peer may serve without a lease, although this node's CIB says that it needs one.
@@ -64,6 +56,7 @@ struct WitnessReport {
   /// The interface that has the route to the witness and all links of Corosync, if the addresses
   /// that this node leases are on another one.
   std::string shared_link{};
+  bool has_clone = false;  ///< another machine uses the witness under this node's name
 
   bool is_listed(std::string_view mirror) const;
 

@@ -9,6 +9,7 @@
 #include <cerrno>
 
 #include "lib/base/fnv.h"
+#include "lib/model/witness_times.h"
 #include "lib/model/word_record.h"
 #include "lib/process/file.h"
 #include "lib/witness/settings.h"

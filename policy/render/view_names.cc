@@ -212,6 +212,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "witness_node_count";
     case view::ProblemKind::kWitnessPeerUnheard:
       return "witness_peer_unheard";
+    case view::ProblemKind::kWitnessClone:
+      return "witness_clone";
     case view::ProblemKind::kWitnessExpiring:
       return "witness_expiring";
     case view::ProblemKind::kWitnessOneSided:

@@ -122,6 +122,11 @@ std::string witness_message(const view::View& view, const view::Problem& problem
           "The guards of the two nodes do not hear each other, so a failure of the witness would "
           "suspend the services (see journalctl -u systole-guard; if this lasts, run ",
           kWitnessSetUp, ")");
+    case kWitnessClone:
+      return base::cat("Another machine uses the witness under the name ", node,
+                       ", probably a clone. It could take over while ", node,
+                       " is off (switch it off, or delete /etc/systole/witness/settings on it; "
+                       "this message ends within 5 minutes after that)");
     case kWitnessExpiring:
       return expiry_message(view);
     case kWitnessOneSided:

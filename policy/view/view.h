@@ -348,6 +348,7 @@ enum class ProblemKind : std::uint8_t {
   kWitnessPeerUnheard,
   kWitnessExpiring,
   kWitnessOneSided,
+  kWitnessClone,
   kWitnessUncovered,
   kNoFailover,       ///< the planner would not recover a service after the loss of its node
   kStandbyNotReady,  ///< an observer's finding for a service

@@ -23,6 +23,7 @@ void add_guard_problems(const View& view, std::size_t index, std::vector<Problem
   }
   if (found->second.is_held) add(ProblemKind::kNodeHeld, Health::kDown);
   if (!found->second.trouble.empty()) add(ProblemKind::kWitnessTrouble);
+  if (found->second.has_clone) add(ProblemKind::kWitnessClone);
 }
 
 /// The problems that only show while the guards of both nodes report.

@@ -67,7 +67,7 @@ groups:
           summary: "Node {{ $labels.node }} has suspended its services"
           description: "Neither the other node nor the witness lets it serve. Run `systole status` there."
       - alert: SystoleWitnessUnusable
-        expr: max by (job, cluster, kind) (systole_problem{kind=~"witness_(trouble|no_report|differs|unused|node_count|peer_unheard|uncovered)"})
+        expr: max by (job, cluster, kind) (systole_problem{kind=~"witness_(trouble|no_report|differs|unused|node_count|peer_unheard|clone|uncovered)"})
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -30,7 +30,7 @@ constexpr std::array kAlertedAsEvent = {
 constexpr std::array kUrgent = {kMirrorWritesWait,   kMirrorStalled,  kMirrorNeedsConsent,
                                 kMirrorSplitBrain,   kMirrorLowSpace, kMirrorFileSystemErrors,
                                 kMirrorCopiesDiffer, kNodeHeld,       kWitnessTrouble,
-                                kWitnessExpiring};
+                                kWitnessExpiring,    kWitnessClone};
 /// These remain one problem if another node reports them too, or instead.
 constexpr std::array kOfAnyNode = {kMirrorLowSpace, kMirrorFileSystemErrors, kWitnessTrouble,
                                    kNoRealServer, kStandbyNotReady};

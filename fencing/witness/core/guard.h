@@ -10,6 +10,7 @@
 #include "fencing/witness/core/record_view.h"
 #include "fencing/witness/core/rights.h"
 #include "lib/model/witness.h"
+#include "lib/model/witness_times.h"
 
 namespace systole::witness {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
-#include "lib/model/witness.h"
+#include "lib/model/witness_times.h"
 
 namespace systole::witness {
 namespace {

@@ -8,7 +8,7 @@
 #include "crmd/admin/cli/check/fixes.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
-#include "lib/model/witness.h"
+#include "lib/model/witness_times.h"
 #include "policy/digest/digest.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"

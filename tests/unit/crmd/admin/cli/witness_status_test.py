@@ -96,6 +96,12 @@ class Status(WithWitness):
                 self.assertEqual(list(problems), [f"witness_{kind}"])
                 self.assertIn("systole fence add witness", problems[f"witness_{kind}"])
 
+    def test_a_clone_is_named(self):
+        """The node whose name it uses reports it."""
+        problems = self.problems(cib(WELL, f"{WELL} clone"))
+        self.assertEqual(list(problems), ["witness_clone"])
+        self.assertIn("under the name node2", problems["witness_clone"])
+
     def test_the_configuration_must_fit(self):
         """The property is gone, or there is a third node."""
         self.assertIn("witness_unused", self.problems(cib(WELL, WELL, urls="")))
