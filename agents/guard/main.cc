@@ -48,9 +48,7 @@ base::Result<void> act_once(std::string_view action, Etcd& etcd) {
   if (action == "delete") return etcd.erase();
   const bool creates = action == "create";
   const RecordResult result =
-      etcd.call({creates ? RecordCall::Kind::kWrite : RecordCall::Kind::kProbe,
-                 // The guards upgrade it when both can read the next version.
-                 {.is_old_format = true}});
+      etcd.call({creates ? RecordCall::Kind::kWrite : RecordCall::Kind::kProbe});
   if (result.trouble.empty() || (!creates && result.trouble == model::witness_trouble::kMissing))
     return {};
   return {base::Errc::kIo, etcd.error()};

@@ -13,8 +13,6 @@
 
    Options:
      REPLACEMENT  the record can be wiped, and an administrator can replace the witness
-     UPGRADE      both guards begin as release 0.5, and each is upgraded at any time. The right is
-                  then the one to everything, which is all that the record of 0.5 can store.
    doc/internals/models.md explains the other options. */
 
 #define self _pid
@@ -44,17 +42,11 @@ bool awaited[2], acknowledged[2];
 byte tenure[2];
 byte promise[2], saved_promise[2];
 
-/* Release 0.5 also became idle without a resync: if it had written nothing since it was idle, or if
-   neither the record nor its peer named it after a boot. */
-bool is_old[2] = UPGRADE;
-bool owes_nothing[2], saw_other_name[2], saw_no_promise[2], knows_no_past[2] = UPGRADE;
-
 /* The message that is on its way from each node is a set of these flags. */
 #define IS_IDLE 1
 #define OLD_REQUEST 2
 #define REQUEST 4
 #define GRANTS 8
-#define HAS_NOT_PROMISED 16
 byte sent[2];
 
 /* The replacement. A node with the new id finds no record until the command has created it. */
@@ -64,10 +56,10 @@ hidden byte i, each, rounds, message;
 
 #define owns(n) (tenure[n] >= PROMISED)
 #define idle(n) (tenure[n] == IDLE)
-#define bound(n) (promise[n] || is_old[n] && saved_promise[n])
+#define bound(n) promise[n]
 #define reads(n) (record != MISSING && !has_new_id[n])
 #define may_give_back(n) (reads(n) && idle(n) && (record == n || BUG_ANYONE_GIVES_BACK))
-#define may_promise(n) (idle(n) || is_old[n] && promise[n] || BUG_UNSETTLED_PROMISES && tenure[n] == UNSETTLED)
+#define may_promise(n) (idle(n) || BUG_UNSETTLED_PROMISES && tenure[n] == UNSETTLED)
 
 inline store(name) {
   record = name;
@@ -77,8 +69,6 @@ inline store(name) {
 }
 
 inline ignore_result(n) { awaited[n] = false; acknowledged[n] = false }
-
-inline forget_past(n) { knows_no_past[n] = false; saw_other_name[n] = false; saw_no_promise[n] = false }
 
 /* The token of the request ends with it. */
 inline become(n, next) {
@@ -92,8 +82,7 @@ inline become(n, next) {
 inline compose(n) {
   message = (idle(n) || BUG_BOOT_RELEASES_PEER && tenure[n] == UNSETTLED -> IS_IDLE : 0) |
             (tenure[n] == ASKING && !bound(n) || tenure[n] == PROMISED -> REQUEST : 0) |
-            (promise[n] == PRESENT && (saved_promise[n] == PRESENT || BUG_GRANT_BEFORE_SAVE) -> GRANTS : 0) |
-            (UPGRADE && !promise[n] -> HAS_NOT_PROMISED : 0)
+            (promise[n] == PRESENT && (saved_promise[n] == PRESENT || BUG_GRANT_BEFORE_SAVE) -> GRANTS : 0)
 }
 
 inline dequeue(n) { message = sent[n]; sent[n] = 0 }
@@ -105,18 +94,16 @@ inline receive(n) {
   WHEN((message & (REQUEST | OLD_REQUEST)) && may_promise(n))
     promise[n] = (message & REQUEST -> PRESENT : OLD);
     WHEN(!BUG_RESULT_OUTLASTS_PROMISE) ignore_result(n) END_WHEN
-  END_WHEN;
-  WHEN(knows_no_past[n] && (message & HAS_NOT_PROMISED)) saw_no_promise[n] = true END_WHEN
+  END_WHEN
 }
 
 inline see_copies_in_sync(n) {
-  stale[0] = false; stale[1] = false; forget_past(n); owes_nothing[n] = is_old[n]; become(n, IDLE)
+  stale[0] = false; stale[1] = false; become(n, IDLE)
 }
 
 inline boot(n) {
   become(n, (BUG_BOOT_IS_IDLE -> IDLE : UNSETTLED)); ignore_result(n);
-  promise[n] = saved_promise[n];
-  forget_past(n); knows_no_past[n] = is_old[n]; owes_nothing[n] = false
+  promise[n] = saved_promise[n]
 }
 
 /* The nodes are together, and neither wants the right. This must work from every state. */
@@ -140,8 +127,7 @@ end:
        assert(!owns(peer) && !stale[self]);
        assert(!(REACH_LONE_BOOT && tenure[self] == RECORDED && tenure[peer] == UNSETTLED && stale[peer]));
        assert(!(REACH_PROMISE_WITHOUT_RECORD && tenure[self] == PROMISED && record == MISSING));
-       assert(!(REACH_PROMISE_OF_OLD_PEER && tenure[self] == PROMISED && !is_old[self] && is_old[peer]));
-       printf("node %d writes alone\n", self); stale[peer] = true; owes_nothing[self] = false }
+       printf("node %d writes alone\n", self); stale[peer] = true }
   :: d_step { printf("node %d boots\n", self); boot(self) }
   :: d_step { self == 0 -> printf("the faults end\n"); recover() }
 
@@ -175,21 +161,6 @@ end:
   :: d_step { dequeue(peer); printf("node %d receives flags %d\n", self, message); receive(self) }
 #if BUG_MESSAGES_OVERTAKE
   :: d_step { compose(peer); printf("node %d receives flags %d early\n", self, message); receive(self) }
-#endif
-
-#if UPGRADE
-  :: d_step { is_old[self] && owes_nothing[self] && !idle(self) ->
-       printf("node %d has written nothing\n", self); become(self, IDLE) }
-  :: d_step { knows_no_past[self] && reads(self) && record != self ->
-       printf("node %d reads the record\n", self); saw_other_name[self] = true }
-  :: d_step { saw_other_name[self] && saw_no_promise[self] && !owns(self) ->
-       printf("node %d concludes that it has not written alone\n", self);
-       forget_past(self); owes_nothing[self] = true }
-  /* The new guard reads the notes of the old one. */
-  :: d_step { is_old[self] -> printf("node %d is upgraded\n", self);
-       is_old[self] = false; forget_past(self); owes_nothing[self] = false; ignore_result(self);
-       WHEN(BUG_UPGRADE_FORGETS_PROMISE) promise[self] = NONE END_WHEN;
-       WHEN(!owns(self)) become(self, UNSETTLED) END_WHEN }
 #endif
 
 #if REPLACEMENT

@@ -17,15 +17,14 @@ def mirror(name: str, file: str, condition: str, broken: str) -> Mutant:
 
 
 WITNESS_MUTANTS = [
-    guard("unlisted-copy-takes", "record.cc", "if (right != kAllRights) return !owner_of(right).empty()",
-          "if (right != kAllRights) return !(BUG && right != kSoleRight) && !owner_of(right).empty()"),
+    guard("unlisted-copy-takes", "record.cc", "return !owner_of(right).empty()",
+          "return !(BUG && right != kSoleRight) && !owner_of(right).empty()"),
     guard("read-is-enough", "rights.cc", "result.was_written && names_node", "(BUG || result.was_written) && names_node"),
     guard("unsettled-node-promises", "rights.cc", "if (is_idle(right)) promised_[right]",
           "if (is_idle(right) || (BUG && !owns(right))) promised_[right]"),
     guard("old-grant-counts", "rights.cc", "granted->second == token", "(BUG || granted->second == token)"),
     guard("grant-before-save", "rights.cc", "set_intersection(saved,", "set_intersection(BUG ? promised_ : saved,"),
-    guard("promise-binds-nobody", "rights.cc", "return rights_overlap(right, promise.first);",
-          "return !BUG && rights_overlap(right, promise.first);"),
+    guard("promise-binds-nobody", "rights.cc", "return !value_for(promised_", "return !BUG && !value_for(promised_"),
     guard("promise-never-ends", "rights.cc", "return peer.idle.contains(", "return !BUG && peer.idle.contains("),
     guard("override-beats-later-record", "rights.cc", "result.revision > tenures_.forced_at",
           "!BUG && result.revision > tenures_.forced_at"),
@@ -41,8 +40,6 @@ WITNESS_MUTANTS = [
     guard("lease-ends-without-agreement", "guard.cc", "!rights_.owns(lease_right(seen_.name))",
           "(!BUG && !rights_.owns(lease_right(seen_.name)))"),
     guard("resumed-lease-is-not-awaited", "guard.cc", "if (!could_rely_on_lease &&", "if (!BUG && !could_rely_on_lease &&"),
-    guard("new-record-beside-old-guard", "guard.cc", "if (has_separate_rights()) next.",
-          "if (BUG || has_separate_rights()) next."),
     guard("no-margin", "lease.cc", "+ model::kWitnessMargin;", "+ model::kWitnessMargin * (BUG ? 0 : 1);"),
     mirror("permit-outlasts-link", "witness_rule.cc", "|| seen.events.was_linked)", "|| (!BUG && seen.events.was_linked))"),
     mirror("other-disk-takes-over", "witness_rule.cc", "is_known_disk = seen", "is_known_disk = BUG || seen"),

@@ -29,11 +29,6 @@ bool has_no_writes_of_its_own(CopyState state) {
   return state == CopyState::kInSync || state == CopyState::kCatchingUp;
 }
 
-bool has_overlap(const RightSet& rights, std::string_view right) {
-  return std::ranges::any_of(rights,
-                             [&](const std::string& each) { return rights_overlap(each, right); });
-}
-
 }  // namespace
 
 Guard::Guard(const std::string& run_id, Milliseconds now, Promises promises, BootMemory memory)
@@ -109,7 +104,7 @@ void Guard::on(const Asked& asked) {
   const bool is_for_mirror = !asked.mirror.empty();
   const std::string right = is_for_mirror ? copy_right(asked.mirror) : std::string(kSoleRight);
   if (asked.request == GuardRequest::kOverride && (is_for_mirror || !hears_peer())) {
-    rights_.force(has_separate_rights() ? right : std::string(kAllRights), record_.revision());
+    rights_.force(right, record_.revision());
     if (!is_for_mirror) deposed_ = new_token();
   }
   if (asked.request == GuardRequest::kDepose) withholds_until_ = seen_.now + kWithholdingLasts;
@@ -165,7 +160,7 @@ void Guard::renew_wishes() {
   }
   std::erase_if(wishes_, [&](const auto& each) { return each.second.until <= seen_.now; });
   if (!could_serve() && !is_sole()) wishes_.erase(std::string(kSoleRight));
-  if (!has_separate_rights() || seen_.name.empty()) return;
+  if (seen_.name.empty()) return;
   if (configuration.fences_by_lease) {
     wishes_.erase(lease_right(seen_.name));
     if (wishes_.contains(kSoleRight)) wish(lease_right(configuration.peer));
@@ -185,11 +180,9 @@ void Guard::wish_for_left_copies() {
 void Guard::follow_rights() {
   RightSet wanted;
   for (const auto& each : wishes_) wanted.insert(each.first);
-  if (!has_separate_rights() && !wanted.empty()) wanted.emplace(kAllRights);
   rights_.follow(wanted, settled_rights());
   if (!seen_.is_armed || !hears_peer()) return;
   for (const std::string& right : wanted) {
-    if (!has_separate_rights() && right != kAllRights) continue;
     if (!record_.trouble(seen_.now).empty() || record_.record().names_other(right, seen_.name))
       rights_.request(right, new_token());
   }
@@ -206,11 +199,6 @@ RightSet Guard::settled_rights() const {
   if (!hears_peer() || !deposed_.empty()) return settled;
   settled.emplace(kSoleRight);
   settled.insert(lease_right(peer_->name));
-  const auto is_settled = [&](const std::string& each) {
-    return settled.contains(copy_right(each));
-  };
-  if (configuration.has_quorum && std::ranges::all_of(configuration.mirrors, is_settled))
-    settled.emplace(kAllRights);
   return settled;
 }
 
@@ -246,8 +234,7 @@ RightSet Guard::due_rights() const {
     const bool needs_no_win = mirror.empty()
                                   ? right == lease_right(seen_.name)
                                   : !needs_win(mirror) || lease_.is_confirmed_since(wished.since);
-    if ((wins || needs_no_win) && !is_barred(right))
-      due.emplace(has_separate_rights() ? std::string_view(right) : kAllRights);
+    if ((wins || needs_no_win) && !is_barred(right)) due.insert(right);
   }
   return due;
 }
@@ -257,8 +244,15 @@ std::optional<Record> Guard::record_to_write() const {
   const std::optional<Record> wanted =
       rights_.next_record(record_.record(), seen_.name, due_rights());
   Record next = wanted.value_or(record_.record());
-  // Both guards have been upgraded. A node that boots alone learns that from the format.
-  if (has_separate_rights()) next.is_old_format = false;
+  const std::string owner(next.owner_of(kAllRights));
+  const bool may_divide = owner == seen_.name || (hears_peer() && owner != peer_->name);
+  // The parts can then be given back one by one.
+  if (may_divide && seen_.configuration.has_quorum &&
+      next.owners.erase(std::string(kAllRights)) > 0) {
+    next.owners.emplace(kSoleRight, owner);
+    for (const std::string& mirror : seen_.configuration.mirrors)
+      next.owners.emplace(copy_right(mirror), owner);
+  }
   // A node that has been replaced by one with another name cannot give its rights back.
   std::erase_if(next.owners, [&](const auto& entry) {
     return hears_peer() && entry.second != seen_.name && entry.second != peer_->name &&
@@ -269,7 +263,7 @@ std::optional<Record> Guard::record_to_write() const {
 
 bool Guard::answer(const Asked& asked) {
   if (asked.request == GuardRequest::kGoodbye) {
-    return !hears_peer() || is_sole() || has_overlap(peer_->rights.owned, kSoleRight) ||
+    return !hears_peer() || is_sole() || peer_->rights.owned.contains(kSoleRight) ||
            (weight() > 0 ? peer_->weight != 0 : !peer_->goes_on);
   }
   if (!asked.mirror.empty()) return rights_.owns(copy_right(asked.mirror));
@@ -292,27 +286,23 @@ std::optional<PeerMessage> Guard::message_to_send() {
   } else {
     lease_.ask_soon();
   }
-  const PeerMessage message{
-      .name = seen_.name,
-      .weight = weight(),
-      .is_armed = seen_.is_armed,
-      .goes_on = goes_on(),
-      .is_leaving = is_leaving_,
-      .has_separate_rights = true,
-      .deposes = deposed_,
-      .accepts = accepted_,
-      .lease = lease_.message(),
-      .rights = rights_.message(seen_.saved ? seen_.saved->promised : RightMap())};
+  PeerMessage message{.name = seen_.name,
+                      .weight = weight(),
+                      .is_armed = seen_.is_armed,
+                      .goes_on = goes_on(),
+                      .is_leaving = is_leaving_,
+                      .deposes = deposed_,
+                      .accepts = accepted_,
+                      .lease = lease_.message(),
+                      .rights = rights_.message(seen_.saved ? seen_.saved->promised : RightMap())};
+  if (is_clear()) message.rights.idle.emplace(kAllRights);
   return std::exchange(sent_, message) == message ? std::nullopt : std::optional(message);
 }
 
 model::WitnessReport Guard::report() const {
-  const std::vector<std::string>& mirrors = seen_.configuration.mirrors;
   std::vector<std::string> unlisted;
-  bool is_clear = seen_.configuration.has_quorum && rights_.is_idle(kSoleRight);
-  for (const std::string& mirror : mirrors) {
+  for (const std::string& mirror : seen_.configuration.mirrors) {
     if (is_barred(copy_right(mirror))) unlisted.push_back(mirror);
-    is_clear = is_clear && rights_.is_idle(copy_right(mirror));
   }
   const std::string lease = lease_right(seen_.configuration.peer);
   return {.id = seen_.id,
@@ -320,7 +310,7 @@ model::WitnessReport Guard::report() const {
                                     : std::string(model::witness_trouble::kUnarmed),
           .holder = std::string(record_.record().owner_of(kSoleRight)),
           .is_sole = is_sole(),
-          .is_clear = is_clear,
+          .is_clear = is_clear(),
           .is_barred = is_barred(kSoleRight),
           .is_stale = is_stale(),
           .is_held = is_active() && !lease_.is_valid(seen_.now),
@@ -329,10 +319,9 @@ model::WitnessReport Guard::report() const {
           .is_peer_unleased = seen_.configuration.fences_by_lease && is_barred(lease)};
 }
 
-/// Rule 5. Release 0.5 always has a lease.
+/// Rule 5.
 bool Guard::may_rely_on_lease() const {
-  const std::string right = lease_right(seen_.configuration.peer);
-  return rights_.owns(right) || (rights_.owns(kAllRights) && !is_barred(right));
+  return rights_.owns(lease_right(seen_.configuration.peer));
 }
 
 bool Guard::needs_lease() const {
@@ -347,9 +336,8 @@ bool Guard::needs_lease() const {
 bool Guard::is_barred(std::string_view right) const {
   if (rights_.owns(right)) return false;
   if (rights_.is_bound(right)) return true;
-  if (hears_peer() && has_overlap(peer_->rights.owned, right)) return true;
-  const bool is_given_back =
-      hears_peer() && peer_->rights.idle.contains(has_separate_rights() ? right : kAllRights);
+  if (hears_peer() && peer_->rights.owned.contains(right)) return true;
+  const bool is_given_back = hears_peer() && peer_->rights.idle.contains(right);
   return record_.record().names_other(right, seen_.name) && !is_given_back;
 }
 
@@ -361,13 +349,17 @@ bool Guard::is_stale() const {
          });
 }
 
+bool Guard::is_clear() const {
+  const Configuration& configuration = seen_.configuration;
+  return configuration.has_quorum && rights_.is_idle(kSoleRight) &&
+         std::ranges::all_of(configuration.mirrors, [&](const std::string& mirror) {
+           return rights_.is_idle(copy_right(mirror));
+         });
+}
+
 CopyState Guard::copy_state(std::string_view mirror) const {
   const auto found = seen_.copies.find(mirror);
   return found == seen_.copies.end() ? CopyState::kUnknown : found->second;
-}
-
-bool Guard::has_separate_rights() const {
-  return peer_ ? peer_->has_separate_rights : !record_.record().is_old_format;
 }
 
 std::string Guard::new_token() {

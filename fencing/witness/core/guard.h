@@ -80,8 +80,8 @@ class Guard {
   bool needs_lease() const;
   bool is_barred(std::string_view right) const;
   bool is_stale() const;
+  bool is_clear() const;
   CopyState copy_state(std::string_view mirror) const;
-  bool has_separate_rights() const;
   bool hears_peer() const {
     return lease_.is_peer_present(seen_.now) && seen_.is_peer_member == true;
   }

@@ -27,21 +27,13 @@ struct MemoryWords : BootMemory {
   std::string rights{};
   std::string requests{};
   std::optional<std::int64_t> forced_at{};
-  // Version 1 has these three for kAllRights.
-  bool holds = false;
-  bool is_granted = false;
-  std::string request{};
 };
 
-constexpr std::string_view kOldMemoryVersion = "memory-1";
 constexpr std::string_view kMemoryVersion = "memory-2";
 constexpr auto kMemoryFields = std::to_array<model::WordField<MemoryWords>>({
     {.name = "rights", .text = &MemoryWords::rights},
     {.name = "requests", .text = &MemoryWords::requests},
     {.name = "forced-at", .number = &MemoryWords::forced_at},
-    {.name = "holds", .flag = &MemoryWords::holds},
-    {.name = "granted", .flag = &MemoryWords::is_granted},
-    {.name = "request", .text = &MemoryWords::request},
     {.name = "lease-end", .number = &MemoryWords::lease_end},
     {.name = "running", .number = &MemoryWords::running},
     {.name = "leaving", .flag = &MemoryWords::is_leaving},
@@ -53,16 +45,13 @@ constexpr auto kTenureNames = std::to_array<std::string_view>(
     {"unsettled", "idle", "asking", "promised", "forced", "recorded"});
 
 /// Leaves out what contradicts the rest, so that a damaged note cannot break an invariant.
-Tenures tenures_in(MemoryWords words) {
-  if (words.holds || words.is_granted) {
-    words.rights = base::cat(kAllRights, words.holds ? "=recorded" : "=promised");
-    words.requests = base::cat(kAllRights, "=", words.request);
-  }
+Tenures tenures_in(const MemoryWords& words) {
   Tenures tenures{.forced_at = words.forced_at};
   const RightMap requests = parse_right_map(words.requests);
   for (const auto& [right, name] : parse_right_map(words.rights)) {
     const auto* found = std::ranges::find(kTenureNames, name);
-    if (found == kTenureNames.end() || found == kTenureNames.begin()) continue;
+    if (found == kTenureNames.end() || found == kTenureNames.begin() || right == kAllRights)
+      continue;
     const auto tenure = static_cast<Tenure>(found - kTenureNames.begin());
     if (tenure == Tenure::kForced && !words.forced_at) continue;
     tenures.of.emplace(right, tenure);
@@ -76,14 +65,8 @@ Tenures tenures_in(MemoryWords words) {
 }  // namespace
 
 std::string to_text(const Promises& promises) {
-  PromiseWords words{promises};
-  const auto all = promises.promised.find(kAllRights);
-  const bool has_all = all != promises.promised.end();
-  const bool is_old = promises.promised.size() == (has_all ? 1U : 0U);
-  if (!is_old) words.list = list_text(promises.promised);
-  if (is_old && has_all) words.waiver = all->second;
-  return model::write_words<PromiseWords>(is_old ? kOldPromisesVersion : kPromisesVersion,
-                                          kPromisesFields, words);
+  return model::write_words<PromiseWords>(kPromisesVersion, kPromisesFields,
+                                          {promises, "", list_text(promises.promised)});
 }
 
 std::string to_text(const BootMemory& memory) {
@@ -106,7 +89,6 @@ std::optional<Promises> parse_promises(std::string_view text) {
 
 std::optional<BootMemory> parse_boot_memory(std::string_view text) {
   auto words = model::read_words<MemoryWords>(kMemoryVersion, kMemoryFields, text);
-  if (!words) words = model::read_words<MemoryWords>(kOldMemoryVersion, kMemoryFields, text);
   if (!words) return std::nullopt;
   words->tenures = tenures_in(*words);
   return static_cast<const BootMemory&>(*words);

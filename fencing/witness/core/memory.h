@@ -50,8 +50,7 @@ struct BootMemory {
   bool operator==(const BootMemory&) const = default;
 };
 
-/// One line each. Parsing also takes the version of release 0.5, and gives nothing for a later one.
-/// The promises are written in that version whenever it can express them.
+/// One line each. Parsing takes both versions of the promises, and gives nothing for a later one.
 std::string to_text(const Promises& promises);
 std::string to_text(const BootMemory& memory);
 std::optional<Promises> parse_promises(std::string_view text);

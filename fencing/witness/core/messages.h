@@ -22,7 +22,6 @@ struct RightsMessage {
   RightMap grants{};    ///< these promises are on the sender's disk
   RightSet idle{};      ///< this ends the receiver's promise
   RightSet owned{};
-  bool has_promised = false;  ///< only release 0.5 reads this
 
   bool operator==(const RightsMessage&) const = default;
 };
@@ -35,18 +34,16 @@ struct PeerMessage {
   bool is_armed = false;
   bool goes_on = false;     ///< it has services, or may get some
   bool is_leaving = false;  ///< the cluster has stopped there
-  /// False for release 0.5, which has only kAllRights and reads only version 1 of the record.
-  bool has_separate_rights = false;
-  std::string deposes{};  ///< a token: the sender counts the receiver as fenced
-  std::string accepts{};  ///< the sender has seen this token, and brings no service back
+  std::string deposes{};    ///< a token: the sender counts the receiver as fenced
+  std::string accepts{};    ///< the sender has seen this token, and brings no service back
   LeaseMessage lease{};
   RightsMessage rights{};
 
   bool operator==(const PeerMessage&) const = default;
 };
 
-/// kAllRights has the words of release 0.5, which skips all others.
 std::string to_text(const PeerMessage& message);
+/// Nothing for the message of a guard before release 0.6.
 std::optional<PeerMessage> parse_peer_message(std::string_view text);
 
 }  // namespace systole::witness

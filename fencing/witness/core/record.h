@@ -15,14 +15,10 @@ using base::Milliseconds;
 /// What the witness stores. A mirror without an entry has two current copies.
 struct Record {
   RightMap owners{};
-  /// Version 1, which release 0.5 can read. It has no other entry than kAllRights.
-  bool is_old_format = false;
 
   /// Empty for nobody.
-  std::string_view owner_of(std::string_view right) const;
-  /// Whether another node than `node` has the right, or a part of it.
+  std::string_view owner_of(std::string_view right) const { return value_for(owners, right); }
   bool names_other(std::string_view right, std::string_view node) const;
-  void assign(const std::string& right, const std::string& node);
   /// Does nothing unless the entry names `node`.
   void give_back(std::string_view right, std::string_view node);
 
@@ -30,9 +26,8 @@ struct Record {
 };
 
 /// The value of the key in etcd, such as "systole-witness-2 current:db=node1,holder=node1".
-/// Version 1 is "systole-witness-1", with " holder=NODE" for kAllRights.
 std::string to_text(const Record& record);
-/// Nothing for a damaged record or a later version.
+/// Nothing for a damaged record or a later version. The holder of version 1 owns kAllRights.
 std::optional<Record> parse_record(std::string_view text);
 
 /// The shell gives a read or a write up after this time. Its write may still take effect later.

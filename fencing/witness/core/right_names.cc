@@ -28,9 +28,10 @@ bool is_lease_right(std::string_view right) {
   return right.starts_with(kLeasePrefix);
 }
 
-bool rights_overlap(std::string_view a, std::string_view b) {
-  return a == b || (a == kAllRights && !is_lease_right(b)) ||
-         (b == kAllRights && !is_lease_right(a));
+std::string_view value_for(const RightMap& map, std::string_view right) {
+  auto found = map.find(right);
+  if (found == map.end() && !is_lease_right(right)) found = map.find(kAllRights);
+  return found == map.end() ? std::string_view() : found->second;
 }
 
 std::string list_text(const RightMap& map) {

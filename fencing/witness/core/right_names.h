@@ -15,7 +15,8 @@ using RightMap = std::map<std::string, std::string, std::less<>>;
 
 /// To serve without the peer's confirmation, and to fence the peer.
 inline constexpr std::string_view kSoleRight = "holder";
-/// The holder's right and those of all mirrors in one. Release 0.5 knows no other.
+/// The holder's right and those of all mirrors in one. No guard takes it, but a stored record or
+/// promise may have it.
 inline constexpr std::string_view kAllRights = "all";
 
 /// To write to a mirror alone. Its owner has the only copy that is listed as current.
@@ -28,8 +29,8 @@ std::string lease_right(std::string_view node);
 std::string_view mirror_of_right(std::string_view right);
 bool is_lease_right(std::string_view right);
 
-/// Whether two nodes must not own these at the same time.
-bool rights_overlap(std::string_view a, std::string_view b);
+/// The value for `right`, or else that for kAllRights if it includes the right. Empty for neither.
+std::string_view value_for(const RightMap& map, std::string_view right);
 
 /// "RIGHT=VALUE,RIGHT=VALUE" and "RIGHT,RIGHT". Parsing skips an entry without a value.
 std::string list_text(const RightMap& map);

@@ -11,11 +11,6 @@ bool is_owned(Tenure tenure) {
   return tenure >= Tenure::kPromised;
 }
 
-bool overlaps_any(std::string_view right, const RightSet& others) {
-  return std::ranges::any_of(
-      others, [&](const std::string& other) { return rights_overlap(right, other); });
-}
-
 }  // namespace
 
 Tenure Rights::tenure_of(std::string_view right) const {
@@ -24,20 +19,15 @@ Tenure Rights::tenure_of(std::string_view right) const {
 }
 
 bool Rights::owns(std::string_view right) const {
-  return is_owned(tenure_of(right)) ||
-         (rights_overlap(right, kAllRights) && is_owned(tenure_of(kAllRights)));
+  return is_owned(tenure_of(right));
 }
 
 bool Rights::is_idle(std::string_view right) const {
-  return tenure_of(right) == Tenure::kIdle &&
-         std::ranges::none_of(tenures_.of, [&](const auto& other) {
-           return other.second >= Tenure::kAsking && rights_overlap(right, other.first);
-         });
+  return tenure_of(right) == Tenure::kIdle;
 }
 
 bool Rights::is_bound(std::string_view right) const {
-  return std::ranges::any_of(
-      promised_, [&](const auto& promise) { return rights_overlap(right, promise.first); });
+  return !value_for(promised_, right).empty();
 }
 
 void Rights::become(const std::string& right, Tenure tenure) {
@@ -51,15 +41,13 @@ void Rights::become(const std::string& right, Tenure tenure) {
 
 void Rights::follow(const RightSet& wanted, const RightSet& settled) {
   for (const auto& [right, tenure] : std::map(tenures_.of)) {
-    const bool ends_wish = tenure == Tenure::kAsking && !wanted.contains(right);
-    if (ends_wish || (tenure == Tenure::kIdle && overlaps_any(right, wanted)))
-      become(right, Tenure::kUnsettled);
+    if (tenure == Tenure::kAsking && !wanted.contains(right)) become(right, Tenure::kUnsettled);
   }
   for (const std::string& right : wanted) {
-    if (tenure_of(right) == Tenure::kUnsettled) become(right, Tenure::kAsking);
+    if (tenure_of(right) < Tenure::kAsking) become(right, Tenure::kAsking);
   }
   for (const std::string& right : settled) {
-    if (!overlaps_any(right, wanted)) become(right, Tenure::kIdle);
+    if (!wanted.contains(right)) become(right, Tenure::kIdle);
   }
   check_invariants();
 }
@@ -71,7 +59,8 @@ void Rights::request(const std::string& right, const std::string& token) {
 
 void Rights::force(const std::string& right, std::int64_t revision) {
   if (owns(right)) return;
-  std::erase_if(promised_, [&](const auto& each) { return rights_overlap(right, each.first); });
+  promised_.erase(right);
+  if (is_bound(right)) promised_.erase(std::string(kAllRights));
   // An earlier decision must not profit from the revision of this one.
   const bool is_first = std::ranges::none_of(
       tenures_.of, [](const auto& each) { return each.second == Tenure::kForced; });
@@ -100,7 +89,7 @@ void Rights::read(const RecordResult& result, const std::string& node) {
   if (result.was_written && tenures_.forced_at) tenures_.forced_at = result.revision;
   for (const auto& [right, tenure] : std::map(tenures_.of)) {
     const bool names_peer = record.names_other(right, node);
-    const bool names_node = record.owner_of(right) == node && !names_peer;
+    const bool names_node = record.owner_of(right) == node;
     if (tenure == Tenure::kRecorded) {
       // A person has forced the right for the peer, or the witness has been replaced.
       if (!names_node) become(right, Tenure::kUnsettled);
@@ -123,7 +112,7 @@ std::optional<Record> Rights::next_record(const Record& record, const std::strin
                        !record.names_other(right, node);
     // In the last two cases the peer cannot use the right, so its name may be replaced.
     if (takes || tenure == Tenure::kPromised || tenure == Tenure::kForced) {
-      next.assign(right, node);
+      next.owners[right] = node;
       needs_acknowledgement = true;
     } else if (is_idle(right)) {
       next.give_back(right, node);
@@ -133,7 +122,7 @@ std::optional<Record> Rights::next_record(const Record& record, const std::strin
 }
 
 RightsMessage Rights::message(const RightMap& saved) const {
-  RightsMessage message{.requests = tenures_.requests, .has_promised = !promised_.empty()};
+  RightsMessage message{.requests = tenures_.requests};
   std::ranges::set_intersection(saved, promised_,
                                 std::inserter(message.grants, message.grants.end()));
   for (const auto& [right, tenure] : tenures_.of) {

@@ -29,7 +29,7 @@ void EtcdModel::create_record() {
   world_.trace("the witness gets a new record");
   is_wiped_ = false;
   id_ += "a";
-  record_ = {.is_old_format = true};
+  record_ = {};
   revision_ = 1;
 }
 

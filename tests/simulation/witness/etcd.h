@@ -38,7 +38,7 @@ class EtcdModel {
   World& world_;
   bool is_wiped_ = false;
   std::string id_ = "a";
-  witness::Record record_{.is_old_format = true};
+  witness::Record record_;
   std::int64_t revision_ = 1;
 };
 

@@ -13,8 +13,7 @@ TEST(WitnessFormats, VersionOneOfThePromisesOpens) {
       "systole-guard-promises-1 waiver=7.1 deposed=8.2 overrides id=4f revision=12";
   const Promises promises{{{"all", "7.1"}}, "8.2", "4f", 12};
   EXPECT_EQ(parse_promises(text + "\n"), promises);
-  // An override no longer outlasts a boot.
-  EXPECT_EQ(to_text(promises), "systole-guard-promises-1 waiver=7.1 deposed=8.2 id=4f revision=12");
+  EXPECT_EQ(parse_promises(to_text(promises)), promises);
   EXPECT_FALSE(parse_promises(""));
 }
 
@@ -27,11 +26,15 @@ TEST(WitnessFormats, VersionTwoOfThePromisesOpens) {
 }
 
 TEST(WitnessFormats, AnUpgradedGuardKeepsTheRightsOfTheOldOne) {
-  const auto tenures_of = [](const char* note) { return parse_boot_memory(note)->tenures; };
-  EXPECT_EQ(tenures_of("memory-1 holds owed=db"), (Tenures{{{"all", Tenure::kRecorded}}}));
-  EXPECT_EQ(tenures_of("memory-1 request=7.1 granted"),
-            (Tenures{{{"all", Tenure::kPromised}}, {{"all", "7.1"}}}));
-  EXPECT_EQ(tenures_of("memory-1 past-settled request=7.1"), Tenures());
+  EXPECT_EQ(
+      parse_boot_memory("memory-2 rights=all=idle,holder=promised requests=holder=7.1")->tenures,
+      (Tenures{{{"holder", Tenure::kPromised}}, {{"holder", "7.1"}}}));
+}
+
+TEST(WitnessFormats, OnlyAGuardWithSeparateRightsIsHeard) {
+  EXPECT_FALSE(parse_peer_message("1 name=b armed clear"));
+  EXPECT_EQ(parse_peer_message("1 name=b clear separate-rights idle=holder")->rights.idle,
+            (RightSet{"all", "holder"}));
 }
 
 TEST(WitnessFormats, SettingsOpenAsEditorsSaveThem) {
@@ -45,8 +48,8 @@ TEST(WitnessFormats, SettingsOpenAsEditorsSaveThem) {
 }
 
 TEST(WitnessFormats, ADamagedRecordDoesNotNameNobody) {
-  EXPECT_EQ(parse_record("systole-witness-1"), (Record{{}, true}));
-  EXPECT_EQ(parse_record("systole-witness-1 holder=node1"), (Record{{{"all", "node1"}}, true}));
+  EXPECT_EQ(parse_record("systole-witness-1"), Record());
+  EXPECT_EQ(parse_record("systole-witness-1 holder=node1"), (Record{{{"all", "node1"}}}));
   EXPECT_EQ(parse_record("systole-witness-2"), Record());
   EXPECT_EQ(parse_record("systole-witness-2 current:db=node1,holder=node2"),
             (Record{{{"current:db", "node1"}, {"holder", "node2"}}}));

@@ -129,7 +129,7 @@ struct Guards : testing::Test {
 
   GuardedNode a{"a", "b"};
   GuardedNode b{"b", "a"};
-  RecordResult record{.record = {.is_old_format = true}, .revision = 2};
+  RecordResult record{.revision = 2};
   std::string last_text;  ///< the last message of either guard
   bool is_full = false;
 };

@@ -1,4 +1,3 @@
-#include "lib/base/strings.h"
 #include "tests/unit/fencing/witness/guards.h"
 
 namespace systole::witness {
@@ -93,7 +92,7 @@ TEST_F(Guards, RecordAPromisedRight_WhenTheWitnessReturns) {
 TEST_F(Guards, IgnoreAGrant_ForAnEarlierRequest) {
   set_witness(false);
   write_alone(a);
-  const PeerMessage old{.has_separate_rights = true, .rights = {.grants = b.disk.promised}};
+  const PeerMessage old{.rights = {.grants = b.disk.promised}};
   resync();
   b.has_disk = false;
   write_alone(a);
@@ -205,71 +204,34 @@ TEST_F(Guards, HoldNothing_InAClusterOfOneNode) {
   EXPECT_FALSE(a.last.report.is_held);
 }
 
-/// The peer is a script with the words of release 0.5.
-struct BesideOldGuard : Guards {
-  BesideOldGuard() {
-    b.is_running = false;
-    record.record = {.is_old_format = true};
-    a.boot();
-    talk("clear");
-  }
-
-  void talk(const std::string& words) {
-    for (int i = 0; i < 20; ++i) {
-      pass(kGuardTick);
-      const std::string question = parse_peer_message(last_text)->lease.question;
-      step(a, *parse_peer_message(
-                  base::cat("1 name=b weight=0 armed confirms answers=", question, " ", words)));
-    }
-  }
-
-  bool says(const std::string& word) const {
-    return (last_text + " ").find(" " + word + " ") != std::string::npos;
-  }
-};
-
-TEST_F(BesideOldGuard, WritesOnlyTheOldRecord_AndKeepsItUntilAllMirrorsAreCurrent) {
-  a.seen.copies["db"] = kAhead;
-  talk("clear");
-  EXPECT_EQ(to_text(record.record), "systole-witness-1 holder=a");
-  EXPECT_TRUE(says("sole") && !says("clear"));
-  a.boot();
-  a.seen.copies.erase("db");
-  talk("clear");
-  EXPECT_EQ(holder(), "a");
-  a.seen.copies["db"] = kInSync;
-  talk("clear");
-  EXPECT_EQ(to_text(record.record), "systole-witness-1");
-  EXPECT_TRUE(says("clear"));
-}
-
-TEST_F(BesideOldGuard, GivesAndGetsAWaiver) {
-  set_witness(false);
-  talk("requests=7.1");
-  EXPECT_TRUE(says("grants=7.1") && says("has-waived"));
-  EXPECT_TRUE(to_text(a.disk).starts_with("systole-guard-promises-1 waiver=7.1"));
-  EXPECT_EQ(a.last.report.unlisted, "db,web");
-  talk("clear");
-  a.seen.copies["db"] = kUnknown;
-  a.wish = Asked{kWriteAlone, "db"};
-  talk("clear");
-  EXPECT_FALSE(a.got_yes);
-  talk("clear has-waived grants=" + a.guard.memory().tenures.requests.at("all"));
-  EXPECT_TRUE(a.got_yes);
-}
-
-TEST_F(BesideOldGuard, KeepsTheOldHolder_ThroughTheUpgradeOfTheRecord) {
-  record.record.owners = {{"all", "b"}};
-  ++record.revision;
+TEST_F(Guards, DivideTheHolderOfVersionOne_AndGiveEachPartBack) {
+  record = {.record = parse_record("systole-witness-1 holder=b").value_or(Record()),
+            .revision = record.revision + 1};
   set_copies("db", kUnknown, kUnknown);
   b.boot();
-  meet();
+  b.seen.configuration.has_quorum = false;
   pass(5s);
-  EXPECT_EQ(to_text(record.record), "systole-witness-2 all=b");
+  EXPECT_EQ(owners(), "all=b");
+  EXPECT_EQ(a.last.report.unlisted, "db");
+  b.seen.configuration.has_quorum = true;
+  pass(5s);
+  EXPECT_EQ(owners(), "current:db=b");
   write_alone(a);
   EXPECT_FALSE(a.got_yes);
   resync();
-  EXPECT_EQ(to_text(record.record), "systole-witness-2");
+  EXPECT_EQ(owners(), "");
+}
+
+TEST_F(Guards, KeepAPromiseOfVersionOne_UntilThePeerIsClear) {
+  set_copies("db", kUnknown, kUnknown);
+  a.disk = parse_promises("systole-guard-promises-1 waiver=7.1 id=x").value_or(Promises());
+  for (GuardedNode* node : {&a, &b}) node->boot();
+  pass(5s);
+  EXPECT_EQ(a.last.report.unlisted, "db,web");
+  write_alone(a);
+  EXPECT_FALSE(a.got_yes);
+  resync();
+  EXPECT_EQ(a.disk.promised, RightMap());
 }
 
 }  // namespace
