@@ -31,11 +31,11 @@ FAULTS = {"hang": faults.hang, "pulled-plug": rows.PLUG, "serving-cable": rows.C
 PHASE_SECONDS = 10
 
 
-def set_up(site: Site, product: str, tolerate: str | None) -> tuple[str, Callable[[], Machine | None]]:
+def set_up(site: Site, product: str, tolerate: str) -> tuple[str, Callable[[], Machine | None]]:
     """Returns the client's hosts, and a function that returns the primary once the standby could take over."""
     if product == SYSTOLE:
         site.add_witness()
-        site.set_up(f"--tolerate {tolerate}" if tolerate else "")
+        site.set_up(f"--tolerate {tolerate}")
         return DB.address, lambda: site.roles()[0] if runner.clean_up(site) else None
     site.witness.create()
     systemd_machines.boot(site.nodes)
@@ -79,7 +79,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--products", nargs="+", choices=PRODUCTS, default=PRODUCTS, help="(default: both)")
     add("--faults", nargs="+", choices=FAULTS, default=list(FAULTS), help="of the primary (default: all)")
     add("--runs", type=int, default=3, help="of each fault (default: 3)")
-    add("--tolerate", metavar="TIME", help="the value for 'systole cluster create' (default: that of the command)")
+    add("--tolerate", default="3s", metavar="TIME", help="the value for 'systole cluster create' (default: 3s)")
     add("--packages", type=pathlib.Path, default="build/package", metavar="DIR", help="measure these packages, and build none")
     add("--stage", type=comparison.installed_tree, metavar="DIR", help="measure this installed tree instead of packages")
     add("--work", type=pathlib.Path, default="build/roots", metavar="DIR", help="keeps the disks and logs (default: build/roots)")

@@ -185,6 +185,7 @@ long_witness() { # faults of a web server and of a mirror whose only fence devic
     (verb_package)
     local days=(./dev bench days --packages build/package --device witness)
     go_on "${days[@]}" hang pulled-plug serving-cable one-returns witness no-fork starved-30 --runs 2 --jobs 4
+    go_on "${days[@]}" below above --jobs 4
     "${days[@]}" mirror-pulled-plug mirror-split mirror-witness
 }
 

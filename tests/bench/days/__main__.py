@@ -1,7 +1,7 @@
 """Puts a cluster through ordinary faults and those of sick machines and mirrors, and reports what its client saw.
 
 The exit status is 1 if Systole left both nodes off, or had two holders without --stateless. It is also 1 if a mirror lost a
-commit, or was "healthy" for over 30 s while its client was not served, or if a verdict on the witness has failed. It is 2 if
+commit, or was "healthy" for over 30 s while its client was not served, or if a verdict has failed. It is 2 if
 a site could not be set up or repaired, or if a fault had no effect. doc/measurements.md describes the method.
 """
 
@@ -16,7 +16,7 @@ import textwrap
 
 from tests.bench.days import report, rows, runner, verdicts, witness_verdicts
 from tests.bench.days import results as saved
-from tests.bench.days.managers import Keepalived, Pacemaker, Systole
+from tests.bench.days.managers import Keepalived, Manager, Pacemaker, Systole
 from tests.bench.days.mirror import outcome as mirror_outcome
 from tests.bench.days.mirror import report as mirror_report
 from tests.bench.days.mirror import runner as mirror_runner
@@ -26,6 +26,7 @@ from tests.harness import root as roots
 from tests.lab import mirror_site
 
 PRODUCTS = (Systole.name, Pacemaker.name, Keepalived.name)
+MOST_CONNECTIONS = 15000
 
 
 def seconds_range(text: str) -> rows.Range:
@@ -34,6 +35,15 @@ def seconds_range(text: str) -> rows.Range:
     if not found or float(found[1]) > float(found[2] or found[1]):
         raise argparse.ArgumentTypeError(f"'{text}' is neither a number of seconds nor a range such as 4-40")
     return float(found[1]), float(found[2] or found[1])
+
+
+def tolerances(text: str) -> list[float]:
+    """Parses "3s" or "3s,1500ms" into seconds."""
+    found = [re.fullmatch(r"(\d+)(m?)s", each) for each in text.split(",")]
+    seconds = [int(each[1]) / (1000 if each[2] else 1) if each else 0 for each in found]
+    if not all(1 <= each <= 120 for each in seconds):
+        raise argparse.ArgumentTypeError(f"'{text}' is not a list of times from 1s to 120s, such as 3s,1500ms")
+    return list(dict.fromkeys(seconds))
 
 
 def listing() -> str:
@@ -57,6 +67,8 @@ def check_mirror_arguments(parser: argparse.ArgumentParser, args: argparse.Names
     are_mirrored = [rows.ROWS[name].mirrors for name in args.rows]
     if any(are_mirrored) and (args.products != [Systole.name] or args.stateless or args.ipmi):
         parser.error("the mirror rows take neither other products, --stateless nor --ipmi")
+    if any(are_mirrored) and len(args.tolerate) > 1:
+        parser.error("the mirror rows take only one tolerance")
     if args.stage and not all(are_mirrored):
         parser.error("only the mirror rows take --stage")
     if args.baseline and not all(are_mirrored):
@@ -69,8 +81,8 @@ def check_device_argument(parser: argparse.ArgumentParser, args: argparse.Namesp
     """Exits if the fence device does not fit the other options."""
     if unfit := [name for name in args.rows if not rows.fits(name, args.device)]:
         parser.error(f"the row {unfit[0]} cannot run with --device {args.device}")
-    if args.products != [Systole.name] and any(name in rows.WITNESSED for name in args.rows):
-        parser.error("the rows of the group witness apply only to the product systole")
+    if args.products != [Systole.name] and any(name in rows.WITNESSED | rows.LONG_LOSS for name in args.rows):
+        parser.error("long-loss and the rows of the group witness apply only to the product systole")
     if args.device == IPMI:
         return
     if args.device in WITH_WITNESS and Pacemaker.name in args.products:
@@ -111,7 +123,11 @@ def parse_arguments() -> argparse.Namespace:
     add("--packages", type=pathlib.Path, default="build/package", metavar="DIR", help="judge these packages, and build none")
     add("--stage", type=pathlib.Path, metavar="DIR", help="mirror rows: judge this installed tree instead of packages")
     add("--baseline", type=pathlib.Path, metavar="DIR", help="mirror rows: first run the same days with these packages")
-    add("--tolerate", default="6s", metavar="TIME", help="mirror rows: the value for 'systole cluster create' (default: 6s)")
+    add("--tolerate", type=tolerances, default=[None], metavar="TIMES",
+        help="the value for 'systole cluster create'; a list such as 3s,1s gives each value its own days (default: 3s, and 6s "
+             "in the mirror rows). The faults of the groups below and above, and their --length, are scaled from 3s to it")
+    add("--connections", type=int, default=0, metavar="N",
+        help="also hold so many idle connections, and report when the last one was reset (default: 0)")
     add("--disks", type=pathlib.Path, metavar="DIR", help="mirror rows: keep the disks of the set-up here, and use them again")
     add("--work", type=pathlib.Path, default="build/roots", metavar="DIR", help="keeps the roots and logs (default: build/roots)")
     args = parser.parse_intermixed_args()
@@ -125,6 +141,10 @@ def parse_arguments() -> argparse.Namespace:
     args.rows = [name for given in args.rows or ["ordinary"] for name in expand(given, args.device)]
     if Keepalived.name in args.products and any(rows.ROWS[name].layout for name in args.rows):
         parser.error("keepalived has only the ordinary rows")
+    if not 0 <= args.connections <= MOST_CONNECTIONS:
+        parser.error(f"--connections must be from 0 to {MOST_CONNECTIONS}")
+    if args.connections and (unfit := [name for name in args.rows if not rows.ROWS[name].has_open_connections]):
+        parser.error(f"the row {unfit[0]} cannot run with --connections")
     check_mirror_arguments(parser, args)
     check_device_argument(parser, args)
     if args.resume and (not args.results or args.seed is None):
@@ -141,33 +161,43 @@ def parse_arguments() -> argparse.Namespace:
     return args
 
 
+def managers(args: argparse.Namespace) -> list[tuple[Manager, float | None]]:
+    """Each product of the command line with each tolerance. keepalived has none."""
+    found: list[tuple[Manager, float | None]] = []
+    for tolerance in args.tolerate:
+        seconds = tolerance or rows.USUAL_TOLERANCE
+        found += [(Systole(args.stateless, not args.no_fence_device, seconds), tolerance), (Pacemaker(seconds), tolerance)]
+    return [each for each in (*found, (Keepalived(), None)) if each[0].name in args.products]
+
+
 def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
     """Runs the days that the command line asks for. Returns their results and the errors."""
     if not all(rows.ROWS[name].mirrors for name in args.rows):
         roots.enter_mount_namespace()
     work = args.work.resolve()
     roots.make_base(work)
-    managers = [each for each in (Systole(args.stateless, not args.no_fence_device), Pacemaker(), Keepalived())
-                if each.name in args.products]
     separate_ipmi = args.ipmi == "separate" if args.ipmi else None
     seed = random.randrange(10 ** 6) if args.seed is None else args.seed
     days = dict.fromkeys(dataclasses.replace(rows.draw(name, seed + number, length, args.power_off, separate_ipmi),
-                                             device=args.device)
+                                             device=args.device, idle_connections=args.connections)
                          for name in args.rows for number in range(args.runs) for length in args.length)
     known = set()
     if args.results:
         # A file that cannot be used must fail now, and not after the days.
         args.results.touch()
         known = {(each.product, each.day.label) for each in saved.load(args.results) if args.resume}
-    plan = [(manager, [day for day in days if not day.row.mirrors and (manager.name, day.label) not in known])
-            for manager in managers]
+    plan = [(manager, [own for day in days
+                       if not day.row.mirrors and (manager.name, (own := day.tolerating(tolerance)).label) not in known])
+            for manager, tolerance in managers(args)]
     print(f"The first seed is {seed}. The logs are in {work / runner.LOGS}.", flush=True)
     parts = []
     if any(own for _, own in plan):
         parts.append(runner.run_days(work, args.package_files, plan, args.jobs, args.results))
-    if mirrored := [day for day in days if day.row.mirrors]:
+    if mirrored := [day.tolerating(args.tolerate[0]) for day in days if day.row.mirrors]:
         made = mirror_site.make_image(work, None if args.stage else args.packages)
-        options = mirror_runner.Options(work, made, args.stage, args.tolerate, args.results, args.device, args.disks)
+        seconds = mirrored[0].tolerance
+        tolerate = f"{seconds * 1000:.0f}ms" if seconds % 1 else f"{seconds:.0f}s"
+        options = mirror_runner.Options(work, made, args.stage, tolerate, args.results, args.device, args.disks)
         for each in mirror_runner.comparison(options, args.baseline) if args.baseline else [options]:
             if missing := [day for day in mirrored if (each.product, day.label) not in known]:
                 parts.append(mirror_runner.run_days(each, missing, args.jobs))
@@ -180,7 +210,8 @@ def print_tables(device: str, results: list[saved.Result]) -> None:
         print(f"\nWith the fence device {device}:")
     others = [result for result in results if not result.day.row.mirrors]
     ordinary = [result for result in others if not result.day.row.layout]
-    for part in filter(None, (report.table(ordinary), verdicts.comparison(others), verdicts.recoveries(others),
+    for part in filter(None, (report.table(ordinary), report.client_table(ordinary), verdicts.comparison(others),
+                              verdicts.recoveries(others),
                               mirror_report.table([result for result in results if result.day.row.mirrors]),
                               witness_verdicts.table(results))):
         print(f"\n{part}")

@@ -9,7 +9,6 @@ import threading
 import time
 from collections.abc import Iterator
 
-from tests.bench import failover_probes as probes
 from tests.bench.days.site import Site
 
 INTERVAL_SECONDS = 0.1
@@ -54,8 +53,7 @@ def requesting(site: Site) -> Iterator[list[Sample]]:
         samples.append(Sample(sent, time.monotonic(), node or None, holders, process))
 
     async def keep_requesting() -> None:
-        with open(f"/proc/{site.hub.init}/ns/net", "rb") as namespace:
-            probes.checked(probes.LIBC.setns(namespace.fileno(), probes.CLONE_NEWNET), "setns of the hub")
+        site.enter_hub_network()
         began = time.monotonic()
         async with asyncio.TaskGroup() as requests:
             while not done.is_set():

@@ -2,6 +2,7 @@
 
 import dataclasses
 import pathlib
+import re
 import shutil
 
 from tests.harness import root as roots
@@ -66,6 +67,19 @@ def show_process(root: roots.Root) -> None:
     settings = root.file("/etc/nginx/nginx.conf")
     settings.write_text(settings.read_text().replace("worker_processes auto", "worker_processes 1"))
     root.file("/etc/nginx/conf.d/process.conf").write_text("add_header Process $pid;\n")
+
+
+def keep_connections(root: roots.Root) -> None:
+    """Keeps Debian's nginx from closing a connection during a day, which would look like a reset."""
+    root.file("/etc/nginx/conf.d/patience.conf").write_text("client_header_timeout 1d;\nkeepalive_time 1d;\n"
+                                                            "keepalive_requests 1000000;\n")
+
+
+def allow_connections(root: roots.Root, count: int) -> None:
+    """Lets Debian's nginx have so many more connections. It closes idle ones when a sixteenth of its limit is left."""
+    settings, limit = root.file("/etc/nginx/nginx.conf"), count + count // 8 + 768
+    settings.write_text(f"worker_rlimit_nofile {limit};\n"
+                        + re.sub(r"worker_connections \d+", f"worker_connections {limit}", settings.read_text()))
 
 
 def add_disk(root: roots.Root) -> None:

@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 from tests.bench import two_nodes
 from tests.bench.days import layout as layouts
+from tests.bench.days.rows import USUAL_TOLERANCE
 from tests.bench.days.server import Server, State
 from tests.bench.days.site import GATEWAY, PASSWORD_FILE, Site
 from tests.harness import lab as labs
@@ -63,6 +64,11 @@ def for_all_nodes(site: Site, beginning: str, network: str) -> str:
     return tutorial_command(beginning) + "".join(f" node{node.number}={network}.1{node.number}" for node in site.nodes[2:])
 
 
+def create_command(site: Site, tolerance: float) -> str:
+    """It names the tolerance, because the default depends on whether the host is a virtual machine."""
+    return f"{for_all_nodes(site, 'systole cluster create', rack.NETWORK)} --tolerate {tolerance * 1000:.0f}ms"
+
+
 def all_online(site: Site) -> str:
     """The pattern of crm_mon's line."""
     return rf"Online: \[ {' '.join(server.name for server in site.servers)} \]"
@@ -87,6 +93,11 @@ class Manager(abc.ABC):
     @abc.abstractmethod
     def repair(self, site: Site, serving: Server) -> None:
         """Clears all failures and moves the service to a node. The unit runs on all nodes."""
+
+    def membership(self, site: Site) -> str:
+        """A text that changes when a node leaves or joins. It is empty if the product has no members."""
+        return "".join(server.machine.run("corosync-cmapctl runtime.members", check=False).stdout
+                       for server in site.servers if server.state is State.RUNNING)
 
     def health_readers(self, _site: Site) -> dict[str, Callable[[], str | None]]:
         """A function for each node that asks for the cluster's health. It is empty if the product has no such verdict."""
@@ -130,6 +141,7 @@ class Systole(Manager):
 
     is_stateless: bool = False
     has_fence_device: bool = True
+    tolerance: float = USUAL_TOLERANCE
     name = "systole"
 
     @staticmethod
@@ -145,7 +157,7 @@ class Systole(Manager):
 
     def set_up(self, site: Site) -> None:
         first = site.nodes[0]
-        first.run(for_all_nodes(site, "systole cluster create", rack.NETWORK))
+        first.run(create_command(site, self.tolerance))
         if site.witness:
             first.run(f"systole fence add witness {site.witness_address} --yes")
         if self.has_fence_device and site.device:
@@ -173,9 +185,11 @@ class Systole(Manager):
         return {server.name: functools.partial(health_on, server) for server in site.servers}
 
 
+@dataclasses.dataclass
 class Pacemaker(Manager):
     """Debian's, with the corosync.conf that Systole would write, and therefore with the same tolerance."""
 
+    tolerance: float = USUAL_TOLERANCE
     name = "pacemaker"
     packages = "corosync pacemaker pacemaker-cli-utils resource-agents"
 
@@ -201,7 +215,7 @@ class Pacemaker(Manager):
                                               daemon=daemon, ping=ping, constraints=rule)
 
     def set_up(self, site: Site) -> None:
-        site.hub.run(f"{for_all_nodes(site, 'systole cluster create', rack.NETWORK)} --dry-run >/root/corosync.conf")
+        site.hub.run(f"{create_command(site, self.tolerance)} --dry-run >/root/corosync.conf")
         for node in site.nodes:
             if not site.layout:  # Debian's packages have started a cluster of one node.
                 node.run("systemctl disable --now nginx && systemctl kill --signal KILL pacemaker"
@@ -226,6 +240,9 @@ class Keepalived(Manager):
     """Debian's, with its default timers and priority. nginx runs on both nodes."""
 
     name = packages = unit = "keepalived"
+
+    def membership(self, site: Site) -> str:
+        return ""
 
     def set_up(self, site: Site) -> None:
         for node in site.nodes:

@@ -5,7 +5,7 @@ import itertools
 import math
 from collections.abc import Callable, Mapping, Sequence
 
-from tests.bench.days import health
+from tests.bench.days import connections, health
 from tests.bench.days.client import Sample
 from tests.bench.days.rows import Day
 from tests.bench.days.server import Change, State
@@ -26,6 +26,8 @@ class Observations:  # pylint: disable=too-many-instance-attributes  # Each has 
     ended: float | None = None  # when the fault ended, unless it lasts
     process: str = ""  # the id of the process that answered before the fault, if the page has it
     readings: Sequence[health.Reading] | None = None  # None if the product is not asked for its health
+    open_clients: connections.Log = dataclasses.field(default_factory=connections.Log)
+    has_split: bool | None = None  # whether Corosync's members have changed; None if it was not asked
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,6 +47,11 @@ class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the 
     falsely_healthy: float | None = None  # the status said "healthy" while the client was not served; None if not measured
     reset: list[str] = dataclasses.field(default_factory=list)  # the nodes that have reset themselves
     restarts: int | None = None  # how many new processes answered; None if not measured
+    has_split: bool | None = None  # Corosync's members have changed; None if not measured
+    fault_seconds: float | None = None  # as measured; None if the fault lasts
+    # For each client with an open connection, the time from the start of the fault until that broke; None if it did not.
+    broken_after: dict[str, float | None] = dataclasses.field(default_factory=dict)
+    sender_answered_after: float | None = None  # as answered_after, for the client that sends on an open connection
     # Only the days of a mirror have the rest.
     lost_commits: int | None = None  # None if a database could not be read
     resumed_after: float | None = None  # from the start of the fault to the end of the last outage; None if that did not end
@@ -54,6 +61,12 @@ class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the 
     command_took: float | None = None  # of a planned move
     status: str | None = None  # the health before a person acts or a lasting fault ends
     findings: list[str] = dataclasses.field(default_factory=list)  # what went wrong between the steps of the fault
+
+
+def reset_delay(seen: Outcome, client: str) -> float | None:
+    """From the first answer of the other node until this client's connection broke. None if either did not happen."""
+    broken = seen.broken_after.get(client)
+    return None if broken is None or seen.answered_after is None else broken - seen.answered_after
 
 
 def steady_server(samples: Sequence[Sample]) -> str | None:
@@ -102,6 +115,7 @@ def judge(day: Day, seen: Observations) -> Outcome:
     """A fenced node counts as alive unless it was hung."""
     moved = (sample.sent - seen.began for sample in seen.samples if set(sample.holders) - {day.serving})
     answered = (sample.ended - seen.began for sample in seen.samples if sample.served_by not in (None, day.serving))
+    sender_answered = (time - seen.began for time, node in seen.open_clients.answers if node != day.serving)
     outages = periods_with(seen.samples, lambda sample: sample.served_by is None)
     return Outcome(lost=health.seconds(outages),
                    moved_after=min(moved, default=None), answered_after=min(answered, default=None),
@@ -113,4 +127,7 @@ def judge(day: Day, seen: Observations) -> Outcome:
                    restarted_healthy=bool(day.row.layout) and restarts(day, seen) > day.row.necessary_restarts,
                    back_after=back_after(seen), reset=[change.node for change in seen.changes if change.is_reset],
                    restarts=restarts(day, seen) if seen.process else None,
+                   has_split=seen.has_split, fault_seconds=None if seen.ended is None else seen.ended - seen.began,
+                   broken_after={name: time and time - seen.began for name, time in seen.open_clients.broken.items()},
+                   sender_answered_after=min(sender_answered, default=None),
                    falsely_healthy=None if seen.readings is None else health.falsely_healthy(outages, seen.readings))

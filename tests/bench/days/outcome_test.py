@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from typing import Any
 
-from tests.bench.days import health, outcome, report, results, rows, verdicts, witness_verdicts
+from tests.bench.days import connections, health, outcome, report, results, rows, verdicts, witness_verdicts
 from tests.bench.days.client import Sample
 from tests.bench.days.server import Change, State
 from tests.harness import lab as labs
@@ -127,6 +127,11 @@ def witnessed(row: str, product: str = "systole", seed: int = 0, **harm: Any) ->
     return results.Result(product, dataclasses.replace(rows.draw(row, seed), device="witness"), dataclasses.replace(calm, **harm))
 
 
+def tolerating(result: results.Result, tolerance: float) -> results.Result:
+    """The same outcome with another tolerance."""
+    return dataclasses.replace(result, day=result.day.tolerating(tolerance))
+
+
 def failed_claims(*days: results.Result) -> list[str]:
     """The claims about the witness that these days refute."""
     return [verdict.claim for verdict in witness_verdicts.judge(days) if not verdict.holds]
@@ -152,10 +157,55 @@ class Witness(unittest.TestCase):
         failures = [len(failed_claims(witnessed("mirror-primary-resumes", restarts=count))) for count in range(3)]
         self.assertEqual(failures, [1, 0, 1])
 
-    def test_a_failover_may_take_four_times_as_long_as_keepalived(self) -> None:
+    def test_the_time_for_a_failover_follows_keepalived_and_the_tolerance(self) -> None:
         theirs = witnessed("hang", "keepalived", answered_after=3)
-        failures = [len(failed_claims(theirs, witnessed("hang", answered_after=seconds))) for seconds in (12, 12.1, None)]
-        self.assertEqual(failures, [0, 1, 1])
+        for tolerance, seconds, failures in ((3, 3.25, 0), (3, 3.35, 1), (3, None, 1), (1, 1.5, 0), (1, 1.55, 1)):
+            ours = tolerating(witnessed("hang", answered_after=seconds), tolerance)
+            self.assertEqual(len(failed_claims(theirs, ours)), failures, (tolerance, seconds))
+
+    def test_each_open_connection_must_be_reset_in_time(self) -> None:
+        for waiting, failures in ((2.9, 0), (3.5, 0), (3.6, 1), (None, 1)):
+            day = witnessed("hang", answered_after=3, broken_after={"sending": 3.1, "waiting": waiting})
+            self.assertEqual(len(failed_claims(day)), failures, waiting)
+
+    def test_a_fault_below_the_tolerance_must_change_nothing(self) -> None:
+        self.assertEqual(failed_claims(witnessed("below-carrier-serving", has_split=False)), [])
+        for harm in ({"has_split": True}, {"has_split": None}, {"moved_after": 2}, {"reset": ["node1"]}, {"restarts": 1},
+                     {"broken_after": {"waiting": 2}}):
+            self.assertEqual(len(failed_claims(witnessed("below-carrier-serving", **{"has_split": False, **harm}))), 1, harm)
+
+    def test_whether_a_pause_may_move_the_service_depends_on_the_tolerance(self) -> None:
+        moved = witnessed("pause-one", moved_after=3)
+        moved = dataclasses.replace(moved, day=dataclasses.replace(moved.day, length=5))
+        self.assertEqual([len(failed_claims(tolerating(moved, tolerance))) for tolerance in (3, 10)], [0, 1])
+
+    def test_a_fault_above_the_tolerance_must_move_only_from_its_victim(self) -> None:
+        self.assertEqual(failed_claims(witnessed("above-pause-serving", answered_after=3, reset=["node1"])), [])
+        self.assertEqual(len(failed_claims(witnessed("above-pause-serving", answered_after=3))), 1)
+        self.assertEqual(len(failed_claims(witnessed("above-pause-serving"))), 1)
+        self.assertEqual(failed_claims(witnessed("above-pause-idle")), [])
+        self.assertEqual(len(failed_claims(witnessed("above-pause-idle", restarts=1))), 1)
+
+    def test_the_faults_near_the_tolerance_follow_it(self) -> None:
+        for seed in range(20):
+            below, above, other = (rows.draw(name, seed) for name in ("below-pause-idle", "above-pause-idle", "pause-one"))
+            self.assertTrue(0.75 <= below.tolerating(1).length <= 0.8 and 12 <= above.tolerating(10).length <= 15)
+            self.assertEqual(other.tolerating(1).length, other.length)
+            self.assertEqual(len({other.label, other.tolerating(3).label, other.tolerating(1).label}), 2)
+
+    def test_the_tables_show_each_tolerance_and_client_beside_keepalived(self) -> None:
+        def failover(product: str, seconds: float, waiting: float | None) -> results.Result:
+            log = connections.Log({"sending": 100 + seconds + 0.25, "waiting": waiting}, 0, [(99, "node1"), (104, "node2")])
+            seen = outcome.Observations(100, [Sample(100, 100 + seconds, *SECOND)], [], {}, [], open_clients=log)
+            day = rows.draw("hang", 0)
+            return results.Result(product, day, outcome.judge(day, seen))
+
+        days = [failover("keepalived", 3.75, None), tolerating(failover("systole", 0.75, 101.25), 1)]
+        lines = [" ".join(each.split()) for each in f"{report.table(days)}\n{report.client_table(days)}".splitlines()]
+        self.assertIn("| hang | systole 1 s | sending | 1 | 0 | 1.00, 0.25x | 0.25 |", lines)
+        self.assertIn("| hang | systole 1 s | waiting | 1 | 0 | 1.25 | 0.50 |", lines)
+        self.assertIn("| hang | keepalived | waiting | 1 | 1 | - | - |", lines)
+        self.assertIn("| 0.75, 0.20x | 4.00, 1.00x |", lines[3])
 
     def test_other_devices_get_no_verdict(self) -> None:
         self.assertEqual(witness_verdicts.judge([sick_day("no-fork", "..aaaa")]), [])

@@ -2,30 +2,42 @@
 
 import itertools
 import statistics
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
-from tests.bench.days import health
+from tests.bench.days import connections, health
 from tests.bench.days.managers import Keepalived, Systole
-from tests.bench.days.outcome import Observations, Outcome
+from tests.bench.days.outcome import Observations, Outcome, reset_delay
 from tests.bench.days.results import Result
 from tests.bench.days.server import Change
 from tests.bench.days.site import IPMI
 
 FALSELY_HEALTHY = "falsely healthy, s"
-COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "reset", "both off",
-           "two holders, s", "person", FALSELY_HEALTHY)
+COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "sender answered, s", "fenced alive", "reset",
+           "both off", "two holders, s", "person", FALSELY_HEALTHY)
+CLIENT_COLUMNS = ("row", "product", "client", "failovers", "not reset", "reset, s", "after the first answer, s")
+
+
+def product_of(result: Result) -> str:
+    """The product, with its tolerance if it has one."""
+    return result.product if result.product == Keepalived.name else f"{result.product} {result.day.tolerance:g} s"
 
 
 def line(result: Result) -> str:
     """The values that were drawn, and the outcome."""
     day, outcome = result.day, result.outcome
     length = "" if day.length is None else f" for {day.length:.1f} s"
+    if day.row.follows_tolerance:
+        length = f" for {day.length:.2f} s, measured {outcome.fault_seconds:.2f} s"
     if day.row.stagger:
         length += f" plus {', '.join(f'{delay:.1f}' for delay in day.delays.values())} s"
-    product = result.product if day.device == IPMI or result.product != Systole.name else f"{result.product} with {day.device}"
+    product = product_of(result) + ("" if day.device == IPMI or result.product != Systole.name else f" with {day.device}")
     facts = [f"lost {outcome.lost:.1f} s",
              outcome.moved_after is not None and f"moved after {outcome.moved_after:.2f} s",
              outcome.answered_after is not None and f"answered after {outcome.answered_after:.2f} s",
+             *(f"the {name} connection broke after {after:.2f} s" if after else
+               outcome.answered_after is not None and f"the {name} connection stays open"
+               for name, after in outcome.broken_after.items()),
+             outcome.has_split and "Corosync's members changed",
              outcome.fenced_alive and f"fenced alive: {' '.join(outcome.fenced_alive)}",
              outcome.reset and f"reset: {' '.join(outcome.reset)}",
              outcome.served_by and outcome.restarts == 0 and "the same process answers",
@@ -50,6 +62,7 @@ def timeline(seen: Observations) -> str:
     """Each change that was seen, with the monotonic time that the journals have too, and the time since the fault."""
     events = [(seen.began, "the fault begins")] + ([(seen.ended, "the fault ends")] if seen.ended else [])
     events += power_events(seen.changes) + health.events(seen.readings or [])
+    events += [(time, f"the {name} connection breaks") for name, time in seen.open_clients.broken.items() if time]
     ordered = sorted(seen.samples, key=lambda sample: sample.sent)
     for _, samples in itertools.groupby(ordered, lambda sample: (sample.served_by, sample.process, sample.holders)):
         first = next(samples)
@@ -69,7 +82,7 @@ def spread(values: Sequence[float], digits: int) -> str:
 def compared(times: Sequence[float | None], reference: Sequence[float | None]) -> str:
     """The spread of the times. The ratio of the medians follows if both sides have a time for every day."""
     text = spread([time for time in times if time is not None], 2)
-    if not reference or None in [*times, *reference]:
+    if not reference or None in [*times, *reference] or not statistics.median(reference):
         return text
     return f"{text}, {statistics.median(times) / statistics.median(reference):.2f}x"
 
@@ -82,23 +95,47 @@ def most_falsely_healthy(outcomes: Sequence[Outcome]) -> str:
 
 def cells(outcomes: Sequence[Outcome], keepalived: Sequence[Outcome]) -> list[object]:
     """The figures of one product in one row."""
-    return [len(outcomes), spread([each.lost for each in outcomes], 1),
-            compared([each.moved_after for each in outcomes], [each.moved_after for each in keepalived]),
-            compared([each.answered_after for each in outcomes], [each.answered_after for each in keepalived]),
+    return [len(outcomes), *(compared([getattr(each, field) for each in outcomes], [getattr(each, field) for each in keepalived])
+                             for field in ("lost", "moved_after", "answered_after", "sender_answered_after")),
             sum(bool(each.fenced_alive) for each in outcomes), sum(bool(each.reset) for each in outcomes),
             sum(each.both_off for each in outcomes),
             f"{max(each.two_holders for each in outcomes):.1f}", sum(bool(each.needs_person) for each in outcomes),
             most_falsely_healthy(outcomes)]
 
 
+def beside_keepalived(results: Sequence[Result]) -> Iterator[tuple[str, str, list[Outcome], list[Outcome]]]:
+    """Yields each row and product with its outcomes, and with those of keepalived in the same faults."""
+    def key(result: Result) -> tuple[str, str]:
+        return result.day.name, product_of(result)
+
+    for (name, product), group in itertools.groupby(sorted(results, key=key), key):
+        own = list(group)
+        day = own[0].day
+        has_other_lengths = day.row.follows_tolerance and day.other_tolerance
+        yield name, product, [each.outcome for each in own], [
+            each.outcome for each in results if key(each) == (name, Keepalived.name) and not has_other_lengths]
+
+
 def table(results: Sequence[Result]) -> str:
-    """A Markdown table with a line for each row and product. It is empty without results."""
-    groups: dict[tuple[str, str], list[Outcome]] = {}
-    for result in results:
-        groups.setdefault((result.day.name, result.product), []).append(result.outcome)
-    lines = [COLUMNS, *((name, product, *map(str, cells(outcomes, groups.get((name, Keepalived.name), []))))
-                        for (name, product), outcomes in sorted(groups.items()))]
-    return markdown(lines) if results else ""
+    """A Markdown table with a line for each row, product and tolerance. It is empty without results."""
+    lines = [(name, product, *map(str, cells(*outcomes))) for name, product, *outcomes in beside_keepalived(results)]
+    return markdown([COLUMNS, *lines]) if lines else ""
+
+
+def client_table(results: Sequence[Result]) -> str:
+    """A Markdown table of when the open connections broke in a failover. It is empty if there was none."""
+    def failovers(outcomes: Sequence[Outcome], client: str) -> list[Outcome]:
+        return [each for each in outcomes if each.answered_after is not None and client in each.broken_after]
+
+    lines = []
+    for name, product, outcomes, keepalived in beside_keepalived(results):
+        for client in (connections.SENDING, connections.WAITING, connections.IDLE):
+            if own := failovers(outcomes, client):
+                times, reference = ([each.broken_after[client] for each in days] for days in (own, failovers(keepalived, client)))
+                delays = [delay for each in own if (delay := reset_delay(each, client)) is not None]
+                lines.append((name, product, "the last idle" if client == connections.IDLE else client, str(len(own)),
+                              str(times.count(None)), compared(times, reference), spread(delays, 2)))
+    return markdown([CLIENT_COLUMNS, *lines]) if lines else ""
 
 
 def markdown(lines: Sequence[Sequence[str]]) -> str:

@@ -5,7 +5,7 @@ import math
 import random
 from functools import partial
 
-from tests.bench.days.faults import Fault, hardware, limits, network, service, storage
+from tests.bench.days.faults import Fault, brief, hardware, limits, network, service, storage
 from tests.bench.days.layout import Layout, node_names
 from tests.bench.days.mirror import faults as mirror
 from tests.bench.days.mirror import witness_faults
@@ -19,6 +19,10 @@ POWER_OFF_SECONDS = (0, 8)
 # With a witness, a node that boots alone waits for a minute before it takes over.
 WITNESS_PATIENCE_SECONDS = 150
 NODES = node_names(None)
+# In seconds. User-mode Linux is slow, so the mirrors have more.
+USUAL_TOLERANCE, MIRROR_TOLERANCE = 3, 6
+# Systole promises that a silence of up to this share of the tolerance does no harm.
+PROMISED_SHARE = 0.8
 
 
 @dataclasses.dataclass(frozen=True)
@@ -43,6 +47,14 @@ class Row:  # pylint: disable=too-many-instance-attributes  # These are the colu
     mirrors: int = 0  # with any, the site is that of tests/lab/mirror_site.py, and "serving" refers to the first
     leaves_damage: bool = False  # the next day must not use the same mirror
     stagger: float = 0  # the fault ends on its victims up to this far apart
+    follows_tolerance: bool = False  # `length` is for the usual tolerance, and grows with another
+    is_tolerated: bool = False  # Corosync must keep its members
+    is_planned: bool = False  # nginx is stopped in order, and would wait for the clients with an open connection
+
+    @property
+    def has_open_connections(self) -> bool:
+        """Whether the sending and the waiting client of connections.py take part."""
+        return not (self.layout or self.mirrors or self.is_planned)
 
     @property
     def necessary_restarts(self) -> float:
@@ -88,7 +100,7 @@ ORDINARY = {
     # knet does not give up the links of a cluster that has only just formed.
     "pause-one": Row("one node stands still", hardware.pause, "either", (1, 10), warm_up=20),
     "pause-both": Row("both nodes stand still", hardware.pause, "all", (4, 10), warm_up=20),
-    "reboot": Row("one node is rebooted", hardware.reboot, "either"),
+    "reboot": Row("one node is rebooted", hardware.reboot, "either", is_planned=True),
     "one-returns": Row("both nodes lose power, and one returns", hardware.pulled_plug, "all", (5, 20), ends_on_one=True),
 }
 
@@ -98,8 +110,24 @@ WITNESSED = {
     "long-pause": Row("both nodes and the witness stand still", hardware.pause, "site", (1, 120), warm_up=20, watch=45),
     "witness-lost": Row("the witness loses power", hardware.power_off, "witness"),
     "witness-lost-reboot": Row("the witness loses power, and the serving node is rebooted", hardware.power_off, "witness",
-                               then=hardware.reboot),
+                               then=hardware.reboot, is_planned=True),
 }
+LONG_LOSS = {"long-loss": Row("the nodes and the witness lose 2 % of their packets", partial(network.loss, percent=2), "site",
+                              (3600, 3600), watch=10, is_tolerated=True)}
+
+
+def near_tolerance(side: str, shares: Range, faults: tuple[Fault, Fault, Fault], **more) -> dict[str, Row]:
+    """A row for a pause, a silence and a carrier loss of each node. Their length is a share of the tolerance."""
+    kinds = {"pause": "stands still", "silence": "loses all packets", "carrier": "has no carrier"}
+    length = (shares[0] * USUAL_TOLERANCE, shares[1] * USUAL_TOLERANCE)
+    return {f"{side}-{kind}-{victim}": Row(f"the {victim} node {text}, just {side} the tolerance", fault, victim, length,
+                                           follows_tolerance=True, **more)
+            for (kind, text), fault in zip(kinds.items(), faults) for victim in ("serving", "idle")}
+
+
+BELOW = near_tolerance("below", (0.75, PROMISED_SHARE), (brief.pause, brief.silence, brief.no_carrier), warm_up=3, watch=4,
+                       is_tolerated=True)
+ABOVE = near_tolerance("above", (1.2, 1.5), (hardware.pause, network.silence, hardware.no_carrier), watch=15)
 
 DISK, GATEWAY, THREE = Layout(has_disk=True), Layout(needs_gateway=True), Layout(nodes=3)
 FULL_RUN = partial(storage.full_tmpfs, folder="/run")
@@ -212,11 +240,14 @@ WITNESSED_MIRROR = {f"mirror-{name}": row for name, row in {
 }.items()}
 
 ROWS = {
-    **ORDINARY, **WITNESSED, **SICK, **MIRROR, **WITNESSED_MIRROR,
+    **ORDINARY, **WITNESSED, **LONG_LOSS, **BELOW, **ABOVE, **SICK, **MIRROR, **WITNESSED_MIRROR,
     "daemon-hangs": sick("the web server hangs", service.hang, "serving", cuts_client=True, layout=Layout(has_check=True)),
 }
 GROUPS = {
     "ordinary": list(ORDINARY),
+    "deaths": ["power-off", "hang", "pulled-plug", "serving-cable"],
+    "below": list(BELOW),
+    "above": list(ABOVE),
     "sick": list(SICK),
     "witness": list(WITNESSED),
     "mirror": [*MIRROR, *WITNESSED_MIRROR],
@@ -230,7 +261,7 @@ def fits(name: str, device: str) -> bool:
     """Whether a row can run with a fence device. A witness is only for two nodes."""
     if device in WITH_WITNESS:
         return node_names(ROWS[name].layout) == NODES
-    return name not in WITNESSED | WITNESSED_MIRROR
+    return name not in WITNESSED | LONG_LOSS | WITNESSED_MIRROR
 
 
 @dataclasses.dataclass(frozen=True)
@@ -248,6 +279,8 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     is_alternative: bool
     serves_on_coordinator: bool  # applies only to a row with a layout
     device: str = IPMI  # the kind of fence device; it does not depend on the seed
+    other_tolerance: float | None = None  # None for that of the row
+    idle_connections: int = 0
 
     @property
     def row(self) -> Row:
@@ -258,6 +291,18 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     def has_witness(self) -> bool:
         """Whether Systole has a witness on this day."""
         return self.device in WITH_WITNESS
+
+    @property
+    def tolerance(self) -> float:
+        """The value of --tolerate."""
+        return self.other_tolerance or (MIRROR_TOLERANCE if self.row.mirrors else USUAL_TOLERANCE)
+
+    def tolerating(self, tolerance: float | None) -> "Day":
+        """The same day with this tolerance. None keeps the present one."""
+        if tolerance in (None, self.tolerance):
+            return self
+        length = self.length * tolerance / self.tolerance if self.row.follows_tolerance else self.length
+        return dataclasses.replace(self, other_tolerance=tolerance, length=length)
 
     @property
     def patience(self) -> float:
@@ -275,7 +320,9 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     def label(self) -> str:
         """Names the day's log, and identifies the day among saved results."""
         device = "" if self.device == IPMI else f"{self.device}-"
-        return f"{device}{self.name}-{self.seed}" + ("" if self.length is None else f"-{self.length:.1f}s")
+        return "".join([f"{device}{self.name}-{self.seed}", "" if self.length is None else f"-{self.length:.1f}s",
+                        f"-tolerate-{self.other_tolerance:g}s" if self.other_tolerance else "",
+                        f"-{self.idle_connections}-connections" if self.idle_connections else ""])
 
     @property
     def description(self) -> str:

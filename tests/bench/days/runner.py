@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 
 from tests.bench import failover_probes as probes
+from tests.bench.days import layout as layouts
 from tests.bench.days import outcome, report, trial
 from tests.bench.days import results as saved
 from tests.bench.days import site as sites
@@ -51,7 +52,12 @@ class Batch:  # pylint: disable=too-many-instance-attributes  # It carries the i
     def set_up(self, site: sites.Site) -> None:
         """Configures the product, and saves the journals if that fails."""
         try:
+            if idle := self.days[0].idle_connections:
+                for node in site.nodes:
+                    layouts.allow_connections(node.root, idle)
+                    node.run("systemctl try-restart nginx")
             self.manager.set_up(site)
+            site.set_up_at = time.monotonic()
         except SITE_ERRORS as error:
             log = self.write_log(site, f"{self.days[len(self.results)].label}-error", str(error), 0)
             raise labs.LabError(f"the set-up failed, see {log}: {error}") from error
@@ -126,7 +132,7 @@ def run_days(work: pathlib.Path, packages: Sequence[pathlib.Path], plan: Sequenc
     """Gives each product its days. Returns the results, and the errors of the days that could not be judged.
 
     `work` must have a base root, and the caller must be in a mount namespace of its own. All days of a product must have
-    the same device."""
+    the same device and the same number of idle connections."""
     (work / LOGS).mkdir(exist_ok=True)
     ours = sites.install(work, Systole.name, "", packages)
     if any(day.has_witness for _, days in plan for day in days):

@@ -115,7 +115,8 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
     def _has_kernel(self) -> bool:
         return self.state not in (State.OFF, State.FIRMWARE)
 
-    def _freeze(self, frozen: bool) -> None:
+    def freeze(self, frozen: bool) -> None:
+        """Stops or continues the processes, and changes nothing else."""
         (self.machine.group / "cgroup.freeze").write_text(str(int(frozen)))
 
     def _stop(self, state: State, is_fencing: bool = False) -> None:
@@ -123,7 +124,7 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
             self._enter(state, is_fencing)
             return
         # The port goes down before the processes end, because the kernel would tell their peers.
-        self._freeze(True)
+        self.freeze(True)
         self.site.hub.run(f"for port in plug serve; do ip link set ${{port}}{self.machine.number} down; done", check=False)
         self._enter(state, is_fencing)
         self.at_power_loss.close()
@@ -170,7 +171,7 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
     def stand_still(self, state: State) -> None:
         """Pauses or hangs the machine. It keeps its carrier and queues the packets that arrive, but sends none."""
         with self.lock:
-            self._freeze(True)
+            self.freeze(True)
             self._enter(state)
             self.cables.on_cards("tc qdisc add dev {} root pfifo limit 0")
 
@@ -179,7 +180,7 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
         with self.lock:
             if self.state is State.PAUSED:
                 self.cables.on_cards("tc qdisc delete dev {} root")
-                self._freeze(False)
+                self.freeze(False)
                 self._enter(State.RUNNING)
 
     def rewire(self, **settings: bool) -> None:

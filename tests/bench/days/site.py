@@ -8,6 +8,7 @@ import tempfile
 import threading
 from collections.abc import Iterator, Sequence
 
+from tests.bench import failover_probes as probes
 from tests.bench.days import layout as layouts
 from tests.bench.days.server import SERVICE_NETWORK, Change, Server, State
 from tests.devices import registry
@@ -48,6 +49,7 @@ class Site(rack.Rack):  # pylint: disable=too-many-instance-attributes  # Each i
         self.has_ipmi = device in (IPMI, WITNESS_AND_IPMI)
         self.servers = [Server(self, node, layout is not None) for node in self.nodes]
         self.power_off_seconds = 0.0
+        self.set_up_at = 0.0  # on the monotonic clock
         self.device: Device | None = None  # None with IPMI or a witness
         self.steppers: list[concurrent.futures.Future[None]] = []
 
@@ -55,6 +57,11 @@ class Site(rack.Rack):  # pylint: disable=too-many-instance-attributes  # Each i
     def witness_address(self) -> str:
         """It is on the client's network."""
         return f"{SERVICE_NETWORK if self.layout else rack.NETWORK}.1{self.witness.machine.number}"
+
+    def enter_hub_network(self) -> None:
+        """Moves the calling thread to the client's side, for good."""
+        with open(f"/proc/{self.hub.init}/ns/net", "rb") as namespace:
+            probes.checked(probes.LIBC.setns(namespace.fileno(), probes.CLONE_NEWNET), "setns of the hub")
 
     def all_servers(self) -> dict[str, Server]:
         """The nodes and any witness, by the names that a day has for its victims."""
@@ -174,6 +181,7 @@ def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout
             roots.run("mount", "--bind", folder / "power", copy.file("/power"))
             copy.file("/var/www/html/index.html").write_text(name)
             layouts.show_process(copy)
+            layouts.keep_connections(copy)
             if layout or device in WITH_WITNESS:
                 layouts.trim(copy)
             if layout and name not in others:

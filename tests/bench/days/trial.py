@@ -2,11 +2,12 @@
 
 import concurrent.futures
 import contextlib
+import copy
 import itertools
 import time
 from collections.abc import Callable, Mapping, Sequence
 
-from tests.bench.days import client, health, outcome
+from tests.bench.days import client, connections, health, outcome
 from tests.bench.days.managers import Manager, coordinator
 from tests.bench.days.rows import Day
 from tests.bench.days.server import State
@@ -18,6 +19,10 @@ from tests.harness import systemd_machine as machines
 AFTERMATH_SECONDS = 10
 LONGEST_STALL_SECONDS = 1
 POLL_SECONDS = 1
+# knet gives a new link more time, which would hide the effect of a fault near the tolerance.
+NEW_LINK_SECONDS = 20
+# How long after the other node's first answer an open connection is watched at least.
+RESET_SECONDS = 10
 
 
 def prepare(site: Site, manager: Manager, day: Day) -> Day:
@@ -37,6 +42,8 @@ def prepare(site: Site, manager: Manager, day: Day) -> Day:
         day = day.around(coordinator(site))
     manager.repair(site, next(server for server in site.servers if server.name == day.serving))
     time.sleep(day.row.warm_up - outcome.STEADY_SECONDS)
+    if day.row.follows_tolerance:
+        time.sleep(max(0, max(site.set_up_at, site.changes()[-1].time) + NEW_LINK_SECONDS - time.monotonic()))
     with client.requesting(site) as samples:
         time.sleep(outcome.STEADY_SECONDS)
         machines.wait_until(lambda: outcome.steady_server(samples) == day.serving and site.holders() == (day.serving,), 30,
@@ -72,6 +79,13 @@ def wait_for_end(site: Site, day: Day, samples: Sequence[client.Sample]) -> None
         time.sleep(0.5)
 
 
+def wait_for_resets(day: Day, samples: Sequence[client.Sample], log: connections.Log) -> None:
+    """After a failover, gives the clients with an open connection time to notice it."""
+    answered = min((sample.ended for sample in samples if sample.served_by not in (None, day.serving)), default=None)
+    while answered and None in log.broken.values() and time.monotonic() < answered + RESET_SECONDS:
+        time.sleep(0.5)
+
+
 def stopped_managers(site: Site, manager: Manager) -> list[str]:
     """The running nodes on which the product's unit is neither active nor waiting to start."""
     command = f"systemctl show --value --property ActiveState,Job {manager.unit}"
@@ -97,7 +111,11 @@ def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
     readers = manager.health_readers(site)
     with contextlib.ExitStack() as stack:
         faults = {node: stack.enter_context(contextlib.ExitStack()) for node in day.victims}
-        with client.requesting(site) as samples, health.polling(readers, lambda: is_outage(samples), POLL_SECONDS) as readings:
+        members = manager.membership(site) if day.row.is_tolerated else ""
+        with (connections.holding(site, day.idle_connections) if day.row.has_open_connections
+              else contextlib.nullcontext(connections.Log()) as log,
+              client.requesting(site) as samples,
+              health.polling(readers, lambda: is_outage(samples), POLL_SECONDS) as readings):
             first = machines.wait_until(lambda: next((each for each in samples if each.served_by), None), 10, "a node answers")
             time.sleep(day.phase)
             began = time.monotonic()
@@ -108,8 +126,10 @@ def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
             ended = time.monotonic() + max(day.delays.values()) if day.recovering else None
             end_faults(day, faults)
             wait_for_end(site, day, samples)
+            wait_for_resets(day, samples, log)
             if site.layout:
                 reject_stalled_host(samples)
             return outcome.Observations(began, [sample for sample in samples if sample.ended >= began], site.changes(began),
                                         {server.name: server.state for server in site.servers}, stopped_managers(site, manager),
-                                        ended, first.process, readings if readers else None)
+                                        ended, first.process, readings if readers else None, copy.deepcopy(log),
+                                        manager.membership(site) != members if members else None)
