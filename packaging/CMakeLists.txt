@@ -1,3 +1,5 @@
+install(FILES 60-systole.conf DESTINATION lib/sysctl.d)
+
 # Man pages and completions are made of what the programs say about themselves (--help-all, metadata).
 option(SYSTOLE_DOCUMENTATION "Install the manual, man pages and completions" OFF)
 if(NOT SYSTOLE_DOCUMENTATION)

@@ -184,6 +184,7 @@ getent passwd systole-dashboard >/dev/null ||
 %if %{defined systemd_post}
 %post
 %{ocfdir}/systole/mirror disk learn-all || :
+[ ! -d /run/systemd/system ] || /lib/systemd/systemd-sysctl 60-systole.conf || :
 %systemd_post pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
 
 %preun
@@ -215,6 +216,7 @@ fi
 %{_sbindir}/crm_node
 %{_sbindir}/fence_*
 %{_sbindir}/pacemakerd
+%{_prefix}/lib/sysctl.d/60-systole.conf
 %{_unitdir}/corosync.service.d
 %{_unitdir}/pacemaker.service
 %{_unitdir}/systole-actions.*
