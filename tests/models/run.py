@@ -10,7 +10,7 @@ from pathlib import Path
 
 FOLDER = Path(__file__).parent
 OPTION = re.compile(r"\b(?:(?:BUG|LIMIT|REACH)_\w+|TWO_NODE|ARBITER|REMOTE|RIGHTS|SILENT|LOSSLESS"
-                    r"|REPLACEMENT|UPGRADE|DISK_FAULTS)\b")
+                    r"|REPLACEMENT|UPGRADE|TOLERANCES|DISK_FAULTS)\b")
 MEMORY_MB = 4000
 
 
@@ -51,7 +51,7 @@ def search(row: list[str], show_trail: bool) -> bool:
     if show_trail:
         defines.append("-Dhidden=")  # Spin has no breadth-first search with hidden variables.
     is_large = "NODES=3" in options or "MIRRORS=2" in options or options == ["PROMOTABLE=1"]
-    is_large = is_large or (model == "witness_record" and expected == "safe")
+    is_large = is_large or (model == "witness_record" and expected == "safe") or "TOLERANCES" in options
     with tempfile.TemporaryDirectory() as work:
         def run(*command: str) -> str:
             done = subprocess.run(command, cwd=work, capture_output=True, text=True, check=False)
