@@ -107,6 +107,8 @@ void log_changes(const model::WitnessReport& before, const model::WitnessReport&
   if (before.is_sole != after.is_sole)
     base::log(LogLevel::kNotice,
               after.is_sole ? "this node may go on alone" : "this node no longer goes on alone");
+  if (!before.has_clone && after.has_clone)
+    base::log(LogLevel::kWarning, "a clone of this node uses the witness");
   if (before.is_held != after.is_held) {
     base::log(LogLevel::kWarning, after.is_held ? "holding the services, because neither the "
                                                   "witness nor the other node confirms the lease"
@@ -155,6 +157,7 @@ class GuardDaemon {
         peer_(loop,
               {.on_members = [this](const std::string& name,
                                     std::optional<bool> is_member) { on_members(name, is_member); },
+               .on_tolerance = [this](Milliseconds tolerance) { tolerance_ = tolerance; },
                .on_message = [this](const PeerMessage& message) { step(message); }}) {
     const NodeWords node = find_note(
         board_,
@@ -181,10 +184,11 @@ class GuardDaemon {
     const Observation seen = observe();
     const Decision decision = guard_.step(seen, event);
     if (decision.must_reset) reset();
+    tick_interval_ = decision.tick;
     // Before its first call has ended, the guard knows nothing about the witness.
     if (has_called_)
       log_changes(std::exchange(logged_, decision.report), decision.report, connection_.error);
-    const Milliseconds old_end = std::exchange(board_.lease_end, decision.lease_end);
+    const Milliseconds old_end = std::exchange(board_.lease_end, decision.address_end);
     if (!Board{.lease_end = old_end}.has_lease(seen.now) && board_.has_lease(seen.now))
       ++board_.lapses;
     const bool needed_lease = std::exchange(board_.is_armed, decision.needs_lease);
@@ -195,21 +199,21 @@ class GuardDaemon {
     board_.report.expires = connection_.expires;
     board_.report.shared_link = shared_link_;
     // The executor sees a new lease only when the services work again.
-    if (old_end != decision.lease_end || needed_lease != decision.needs_lease ||
+    if (old_end != decision.address_end || needed_lease != decision.needs_lease ||
         std::holds_alternative<Tick>(event))
       enforce();
     publish();
     if (decision.call) call(*decision.call);
     peer_.set_needed(facts_.has_manager || decision.is_active);
     if (decision.message) peer_.send(*decision.message);
-    files_.follow(guard_.promises());
+    files_.follow(guard_.promises(), decision.successor);
     if (files_.is_removed() && addresses_.count() == 0 && frozen_.empty()) retire();
     return decision.says_yes;
   }
 
  private:
   void tick() {
-    tick_ = loop_.call_after(kGuardTick, [this] { tick(); });
+    tick_ = loop_.call_after(tick_interval_, [this] { tick(); });
     const auto link = netlink::find_link(socket_, uplink_);
     has_carrier_ = !link || link->carrier;
     step(Tick{});
@@ -246,6 +250,7 @@ class GuardDaemon {
   Observation observe() const {
     Observation seen{.name = name_,
                      .id = files_.settings().id,
+                     .tolerance = tolerance_,
                      .is_armed = !files_.settings().urls.empty() && !files_.is_removed(),
                      .has_carrier = has_carrier_,
                      .is_peer_member = is_peer_member_,
@@ -352,7 +357,9 @@ class GuardDaemon {
   model::WitnessReport logged_;
   int uplink_ = 0;  ///< the interface that leads to the witness
   bool has_carrier_ = true;
+  Milliseconds tolerance_ = Observation().tolerance;
   daemon::Timer tick_;
+  Milliseconds tick_interval_ = kLongestGuardTick;
   int held_stop_ticks_ = 0;
   Milliseconds next_slow_tick_{};
 

@@ -20,9 +20,9 @@ using native::ip::Claim;
 using netlink::InterfaceAddress;
 
 /// With less time left, an address is renewed even while an agent holds the lock.
-constexpr Milliseconds kUrgentRenewal{2000};
-/// Each renewal wakes all programs that watch addresses, so a smaller gain is not worth one.
-constexpr Milliseconds kLeastGain{500};
+constexpr Milliseconds kUrgentRenewal{1000};
+/// Each renewal wakes all programs that watch addresses. It must add this part to the time left.
+constexpr int kLeastGainDivisor = 5;
 /// Linux removes an address up to 20 ms early.
 constexpr Milliseconds kEarlyExpiry{100};
 constexpr int kAnnouncements = 8;
@@ -58,7 +58,7 @@ InterfaceAddress for_renewal(InterfaceAddress entry, const std::vector<Interface
   // Linux would give the lifetime to the route that this address shares with the node's own.
   const auto shares_route = [&](const InterfaceAddress& other) {
     return other.link == entry.link && other.address != entry.address && other.address.is_ipv6() &&
-           other.valid_seconds > model::kWitnessLease.count() &&
+           std::chrono::seconds(other.valid_seconds) > model::kLongestTerm &&
            other.prefix_length == entry.prefix_length && other.reaches(entry.address);
   };
   if (entry.address.is_ipv6() && std::ranges::any_of(present, shares_route))
@@ -167,7 +167,8 @@ bool LeasedAddresses::follow_claim(const Board& board, Claim& claim, const Entri
   const bool is_permanent = found != present.end() && found->valid_seconds == netlink::kForever;
   if (leased == leased_.end()) {
     if (found == present.end() || !claim.is_for(*found)) return false;
-    if (!needs_lease && found->valid_seconds > model::kWitnessLease.count()) return false;
+    if (!needs_lease && std::chrono::seconds(found->valid_seconds) > model::kLongestTerm)
+      return false;
     leased = leased_.insert(leased, {for_renewal(*found, present)});
   }
   const Milliseconds now = process::time_since_boot();
@@ -180,11 +181,19 @@ bool LeasedAddresses::follow_claim(const Board& board, Claim& claim, const Entri
     leased_.erase(leased);
   } else if (is_permanent && !needs_lease) {
     leased_.erase(leased);
+  } else if (needs_lease && board.report.is_held && !is_permanent) {
+    // The kernel's own timer can be a second late, which is more than a short margin.
+    if (has_worked(netlink::remove_address(socket_, leased->entry))) leased->expires = now;
   } else {
     // The agent may have stopped the address and started it with other parameters.
     if (leased->entry.created != found->created || is_permanent)
       *leased = {for_renewal(*found, present)};
-    renew(*leased, is_permanent ? std::max(lifetime, 1U) : lifetime, is_locked);
+    // A lower tolerance shortens the lease.
+    const bool outlives_lease =
+        needs_lease &&
+        leased->expires > std::max(board.lease_end, now + std::chrono::seconds(1)) + kEarlyExpiry;
+    if (outlives_lease) leased->expires = {};
+    renew(*leased, is_permanent || outlives_lease ? std::max(lifetime, 1U) : lifetime, is_locked);
   }
   return false;
 }
@@ -192,8 +201,9 @@ bool LeasedAddresses::follow_claim(const Board& board, Claim& claim, const Entri
 void LeasedAddresses::renew(Leased& leased, std::uint32_t lifetime, bool is_locked) {
   const Milliseconds now = process::time_since_boot();
   const Milliseconds expires = now + std::chrono::seconds(lifetime);
-  if (lifetime == 0 || expires < leased.expires + kLeastGain) return;
-  if (!is_locked && leased.expires - now > kUrgentRenewal) return;
+  const Milliseconds left = leased.expires - now;
+  if (lifetime == 0 || expires < leased.expires + left / kLeastGainDivisor) return;
+  if (!is_locked && left > kUrgentRenewal) return;
   leased.entry.valid_seconds = lifetime;
   if (!has_worked(netlink::replace_address(socket_, leased.entry))) return;
   leased.expires = expires;

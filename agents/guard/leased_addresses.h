@@ -10,9 +10,9 @@
 
 namespace systole::witness {
 
-/// Gives the addresses of ocf:systole:ip the lifetime of the lease, and restores those that have
-/// expired. The agent's claims say which addresses these are, and its lock keeps a renewal from
-/// bringing back an address that a stop has just removed.
+/// Gives the addresses of ocf:systole:ip the lifetime of the lease, removes them in a hold, and
+/// restores them afterwards. The agent's claims say which addresses these are, and its lock keeps a
+/// renewal from bringing back an address that a stop has just removed.
 class LeasedAddresses {
  public:
   /// `socket` outlives this. `notes` are those of the previous guard's board.

@@ -3,12 +3,15 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdio>
 #include <vector>
 
 #include "agents/guard/guard_daemon.h"
 #include "fencing/witness/etcd.h"
 #include "fencing/witness/guard_files.h"
+#include "fencing/witness/hand_over.h"
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/daemon/process_setup.h"
@@ -20,13 +23,14 @@ namespace systole::witness {
 namespace {
 
 constexpr const char* kGuardUsage =
-    "usage: systole-guard [report | try FILE | create FILE | delete FILE]\n"
+    "usage: systole-guard [report | try FILE | create FILE | follow FILE | delete FILE]\n"
     "It talks to the witness of a cluster; see 'systole fence add witness'.\n";
+constexpr auto kActions = std::to_array<std::string_view>({"try", "create", "follow", "delete"});
 constexpr int kExitUsage = 64;
 constexpr int kHighestNice = -20;
 
-/// A guard that stalls for 3 s interrupts a healthy service. It still works without these
-/// privileges.
+/// A guard that stalls for half the tolerance interrupts a healthy service. It still works without
+/// these privileges.
 void protect_process() {
   static_cast<void>(process::raise_priority());
   setpriority(PRIO_PROCESS, 0, kHighestNice);
@@ -65,10 +69,20 @@ base::Result<void> try_each_url(const Settings& settings) {
   return {};
 }
 
+base::Result<void> follow(const Settings& next) {
+  const auto present = read_settings(std::string(kSettingsPath));
+  if (!present) return present.error();
+  Etcd from(*present);
+  Etcd to(next);
+  return hand_over([&](const RecordCall& call) { return from.call(call); },
+                   [&](const RecordCall& call) { return to.call(call); }, next.id);
+}
+
 base::Result<void> act(std::string_view action, const std::string& path) {
   const auto settings = read_settings(path);
   if (!settings) return settings.error();
   if (action == "try" && !settings->urls.empty()) return try_each_url(*settings);
+  if (action == "follow") return follow(*settings);
   Etcd etcd(*settings);
   base::Result<void> done = act_once(action, etcd);
   for (std::size_t i = 0; !done && i < settings->urls.size(); ++i) done = act_once(action, etcd);
@@ -83,7 +97,7 @@ int run(const std::vector<std::string>& words) {
   }
   curl_global_init(CURL_GLOBAL_DEFAULT);
   if (words.empty()) return serve();
-  if (words.size() != 2 || (words[0] != "try" && words[0] != "create" && words[0] != "delete")) {
+  if (words.size() != 2 || std::ranges::count(kActions, words[0]) == 0) {
     const bool is_asked = words[0] == "--help";
     std::fputs(kGuardUsage, is_asked ? stdout : stderr);
     return is_asked ? 0 : kExitUsage;

@@ -11,7 +11,8 @@
 namespace systole::fencing {
 namespace {
 
-constexpr milliseconds kGuardInterval{200};
+constexpr milliseconds kShortestGuardInterval{5};
+constexpr milliseconds kLongestGuardInterval{200};
 /// More than the guard needs after a switch restart.
 constexpr milliseconds kWitnessPatience{60000};
 /// A person learns of an obstacle after this time.
@@ -42,6 +43,14 @@ bool needs_guard(const State& state, const Operation& operation) {
   const WitnessAttempt* attempt = witness_attempt_of(state, operation);
   return uses_witness(state) &&
          (!is_target_member(state, operation) || (attempt != nullptr && attempt->ordered_boot));
+}
+
+/// After the death of a node, the guard needs only one write to the witness.
+milliseconds guard_interval(const Context& context) {
+  const Split& split = context.state.split;
+  if (!split.alone) return kLongestGuardInterval;
+  return std::clamp<milliseconds>((context.input.steady - split.since) / 4, kShortestGuardInterval,
+                                  kLongestGuardInterval);
 }
 
 void end_witness_attempt(Context& context, const Operation& operation, ActionResult result) {
@@ -120,7 +129,7 @@ void on_witness_due(Context& context, const std::string& id) {
     return;
   }
   context.emit(ArmTimer{.timer = operation_timer(TimerKey::Kind::kWitness, *operation),
-                        .after = kGuardInterval});
+                        .after = guard_interval(context)});
   const WitnessAttempt* attempt = witness_attempt_of(state, *operation);
   if (attempt != nullptr && is_target_member(state, *operation)) {
     if (!attempt->ordered_boot) {

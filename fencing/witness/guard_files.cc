@@ -31,19 +31,25 @@ base::Result<Promises> read_promises() {
   return {base::Errc::kVersion, promises_path() + " is damaged, or has a later format"};
 }
 
-void GuardFiles::follow(const Promises& promises) {
+void GuardFiles::follow(const Promises& promises, const std::string& successor) {
+  if (!successor.empty() && succession_.from != settings_.id) {
+    succession_ = {settings_.id, successor};
+    next_job_ = {};
+  }
   const auto now = process::time_since_boot();
   const bool is_urgent = saved_ && saved_ != promises;
   if (is_busy_ || is_removed_ || (now < next_job_ && !is_urgent)) return;
   is_busy_ = true;
   next_job_ = now + std::chrono::seconds(1);
   if (is_urgent) saved_.reset();
-  thread_.loop().post([this, unsaved = saved_ ? std::nullopt : std::optional(promises)] {
-    main_.post([this, findings = work(unsaved)] { take(findings); });
-  });
+  thread_.loop().post(
+      [this, succession = succession_, unsaved = saved_ ? std::nullopt : std::optional(promises)] {
+        main_.post([this, findings = work(unsaved, succession)] { take(findings); });
+      });
 }
 
-GuardFiles::Findings GuardFiles::work(const std::optional<Promises>& promises) {
+GuardFiles::Findings GuardFiles::work(const std::optional<Promises>& promises,
+                                      const Succession& succession) {
   Findings findings;
   if (!is_configured()) {
     std::error_code ignored;
@@ -51,7 +57,12 @@ GuardFiles::Findings GuardFiles::work(const std::optional<Promises>& promises) {
     findings.is_removed = true;
     return findings;
   }
-  const auto settings = read_settings(std::string(kSettingsPath));
+  auto settings = read_settings(std::string(kSettingsPath));
+  if (settings && settings->id == succession.from) {
+    settings = read_settings(settings_copy_of(succession.to));
+    // After a failure, the next job tries again.
+    if (settings) static_cast<void>(store_state(std::string(kSettingsPath), to_text(*settings)));
+  }
   if (settings) findings.settings = *settings;
   const auto stored =
       promises ? store_state(promises_path(), to_text(*promises) + "\n") : base::Result<void>();

@@ -26,8 +26,9 @@ class GuardFiles {
         settings_(std::move(settings)),
         saved_(std::move(saved)) {}
 
-  /// Call it in each step. It saves the promises, and reads the settings each second.
-  void follow(const Promises& promises);
+  /// Call it in each step. It saves the promises, and reads the settings each second. If the
+  /// present record names a `successor`, the settings of that id replace the present ones.
+  void follow(const Promises& promises, const std::string& successor);
 
   /// The last valid ones.
   const Settings& settings() const { return settings_; }
@@ -37,6 +38,10 @@ class GuardFiles {
   const std::optional<Promises>& saved() const { return saved_; }
 
  private:
+  struct Succession {
+    std::string from;
+    std::string to;
+  };
   struct Findings {
     std::optional<Promises> saved;
     std::optional<Settings> settings;
@@ -44,13 +49,14 @@ class GuardFiles {
     std::string error;
   };
 
-  static Findings work(const std::optional<Promises>& promises);
+  static Findings work(const std::optional<Promises>& promises, const Succession& succession);
   void take(const Findings& findings);
 
   daemon::EventLoop& main_;
   std::function<void()> changed_;
   Settings settings_;
   std::optional<Promises> saved_;
+  Succession succession_;  ///< the last one; it is kept in case the settings cannot be written
   bool is_removed_ = false;
   bool is_busy_ = false;
   std::chrono::milliseconds next_job_{};

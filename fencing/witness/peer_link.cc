@@ -1,9 +1,12 @@
 #include "fencing/witness/peer_link.h"
 
+#include "lib/base/strings.h"
+
 namespace systole::witness {
 namespace {
 
 constexpr std::string_view kGuardGroup = "systole-guard";
+constexpr std::string_view kTotemKeys = "runtime.config.totem.";
 constexpr std::chrono::milliseconds kConnectPause{250};
 constexpr unsigned kTurnsPerIdleAttempt = 60;
 
@@ -33,6 +36,7 @@ void PeerLink::connect() {
   auto connected = cluster::connect_corosync(thread_.loop(), kConnectPause);
   if (!connected) return connect_later();
   cluster_ = *std::move(connected);
+  if (!follow_tolerance()) return connect_later();
   const auto started = cluster_->start(
       {.on_quorum =
            [this](const cluster::Quorum& quorum) { tell_members(quorum.members.size() > 1); },
@@ -49,8 +53,41 @@ void PeerLink::connect() {
   group_ = *std::move(group);
 }
 
+bool PeerLink::follow_tolerance() {
+  auto opened = cluster::Cmap::open(kConnectPause);
+  if (!opened) return false;
+  cmap_ = *std::move(opened);
+  // A reload changes several keys.
+  const auto read_later = [this] {
+    tolerance_read_ = thread_.loop().call_after(kConnectPause, [this] { tell_tolerance(); });
+  };
+  if (!cmap_->track({std::string(kTotemKeys)}, read_later)) return false;
+  auto watch = thread_.loop().watch(cmap_->fd(), {.readable = true}, [this](daemon::Readiness) {
+    if (!cmap_->dispatch()) cmap_watch_.cancel();
+  });
+  if (!watch) return false;
+  cmap_watch_ = *std::move(watch);
+  tell_tolerance();
+  return true;
+}
+
+void PeerLink::tell_tolerance() {
+  std::chrono::milliseconds tolerance{};
+  for (const char* name : {"token", "consensus"}) {
+    const auto time = cmap_->number(base::cat(kTotemKeys, name)).value_or(std::nullopt);
+    if (!time) {
+      tolerance_read_ = thread_.loop().call_after(kConnectPause, [this] { tell_tolerance(); });
+      return;
+    }
+    tolerance += std::chrono::milliseconds(*time);
+  }
+  main_.post([this, tolerance] { handlers_.on_tolerance(tolerance); });
+}
+
 void PeerLink::connect_later() {
   group_.reset();
+  tolerance_read_.cancel();
+  cmap_watch_.cancel();
   if (cluster_) tell_members(std::nullopt);
   retry_ = thread_.loop().call_after(kConnectPause, [this] { connect(); });
 }

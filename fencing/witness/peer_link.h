@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -9,6 +10,7 @@
 #include "fencing/witness/core/messages.h"
 #include "fencing/witness/side_thread.h"
 #include "lib/cluster/cluster.h"
+#include "lib/cluster/cmap.h"
 
 namespace systole::witness {
 
@@ -19,6 +21,8 @@ class PeerLink {
   struct Handlers {
     /// `is_peer_member` is nothing while Corosync does not run.
     std::function<void(const std::string& own_name, std::optional<bool> is_peer_member)> on_members;
+    /// The time in which the running Corosync detects the loss of a node.
+    std::function<void(std::chrono::milliseconds)> on_tolerance;
     std::function<void(const PeerMessage&)> on_message;
   };
 
@@ -34,6 +38,8 @@ class PeerLink {
  private:
   void connect();
   void connect_later();
+  bool follow_tolerance();
+  void tell_tolerance();
   void tell_members(std::optional<bool> is_peer_member);
   void receive(const cluster::Member& sender, const std::string& text);
   void send_last();
@@ -45,6 +51,9 @@ class PeerLink {
   // Only that thread uses these.
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<cluster::Group> group_;
+  std::unique_ptr<cluster::Cmap> cmap_;
+  daemon::Watch cmap_watch_;
+  daemon::Timer tolerance_read_;
   daemon::Timer retry_;
   std::string last_;
   unsigned turns_ = 0;

@@ -23,7 +23,6 @@ constexpr std::string_view kBoardVersion = "systole-guard-board-1";
 constexpr off_t kReservedBytes = 32768;
 constexpr int kReadAttempts = 3;
 constexpr Milliseconds kLongestBoardAge{3000};
-constexpr Milliseconds kLifetimeRounding{250};
 
 struct LeaseWords {
   std::optional<std::int64_t> written_at;
@@ -56,8 +55,7 @@ bool Board::has_lease(Milliseconds now) const {
 }
 
 std::uint32_t Board::lifetime(Milliseconds now) const {
-  const Milliseconds left =
-      std::clamp<Milliseconds>(lease_end - now + kLifetimeRounding, {}, model::kWitnessLease);
+  const Milliseconds left = std::clamp<Milliseconds>(lease_end - now, {}, model::kLongestTerm);
   return static_cast<std::uint32_t>(std::chrono::floor<std::chrono::seconds>(left).count());
 }
 

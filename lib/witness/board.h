@@ -22,9 +22,9 @@ inline constexpr std::string_view kBoardPath = "/run/systole-guard/board";
 struct Board {
   base::Milliseconds written_at{};
   bool is_armed = true;  ///< the peer could take over by the lease; otherwise nothing needs one
-  base::Milliseconds lease_end{};
-  std::int64_t lapses = 0;     ///< grows whenever a lease returns
-  bool is_active = false;      ///< something runs here that needs the lease
+  base::Milliseconds lease_end{};  ///< rounded up for the kernel; see Lease::address_end()
+  std::int64_t lapses = 0;         ///< grows whenever a lease returns
+  bool is_active = false;          ///< something runs here that needs the lease
   std::string last_fencing{};  ///< changes whenever this node learns that it was fenced while idle
   model::WitnessReport report{};
   std::vector<std::string> exempt{};  ///< see cib::WitnessScope
@@ -34,7 +34,7 @@ struct Board {
   bool needs_lease(std::string_view resource) const;
   /// False already in the last second, because the kernel counts a lifetime in whole seconds.
   bool has_lease(base::Milliseconds now) const;
-  /// The lifetime for an address, in seconds. It ends at most 0.25 s after the lease.
+  /// The lifetime for an address, in seconds. It does not end after `lease_end`.
   std::uint32_t lifetime(base::Milliseconds now) const;
   /// The report, or one that says that the guard is dead.
   model::WitnessReport current_report(base::Milliseconds now) const;

@@ -63,6 +63,10 @@ Credentials credentials_of(std::string_view id) {
   return {folder + "/ca.crt", folder + "/client.crt", folder + "/client.key"};
 }
 
+std::string settings_copy_of(std::string_view id) {
+  return base::cat("/etc/systole/witness/", id, "/settings");
+}
+
 bool is_configured() {
   if (access(std::string(kSettingsPath).c_str(), F_OK) == 0) return true;
   // A failing disk must neither remove a witness nor invent one.

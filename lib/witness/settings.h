@@ -22,6 +22,7 @@ inline constexpr std::string_view kGuardUnit = "systole-guard.service";
 ///     report       prints the model::WitnessReport of this node
 ///     try FILE     tests whether each URL in FILE accepts reads and writes
 ///     create FILE  creates the record with nobody's name, unless it exists
+///     follow FILE  copies the present record to that of FILE, and names that one as its successor
 ///     delete FILE  deletes the record
 inline constexpr std::string_view kGuardProgram = "/usr/lib/pacemaker/systole-guard";
 
@@ -50,6 +51,9 @@ struct Credentials {
   std::string key;
 };
 Credentials credentials_of(std::string_view id);
+
+/// That folder also has a copy of the settings, from which a guard reads those of a successor.
+std::string settings_copy_of(std::string_view id);
 
 /// Whether kSettingsPath exists. If that cannot be determined, whether a guard has run.
 bool is_configured();

@@ -126,6 +126,26 @@ class Witness(OperatedTest):
         self.assertEqual(self.first.run(f"cat {STATE}").stdout, "original\n")
 
     @LONG
+    def test_the_survivor_follows_a_record_that_was_handed_over(self):
+        """The node that has handed it over dies at once, and nobody gives the other one new settings."""
+        copy = "/etc/systole/witness/next/settings"
+        for node in self.lab.nodes:
+            node.run(f"mkdir {os.path.dirname(copy)} && sed s/id=lab/id=next/ /etc/systole/witness/settings >{copy}")
+        self.first.run(f"{GUARD} follow {copy}")
+        self.first.kill()
+        self.taken_over_by(self.second)
+        self.assertIn("id=next", self.second.run("cat /etc/systole/witness/settings").stdout)
+
+    @LONG
+    def test_a_node_that_cannot_send_keeps_its_service(self):
+        """It still receives, so its new membership comes later than that of the idle node."""
+        self.first.run("nft 'add table ip mute; add chain ip mute out { type filter hook output priority 0; };"
+                       " add rule ip mute out udp dport 5405 drop'")
+        self.until(lambda: "barred" in self.second.run(f"{GUARD} report").stdout, "the idle node has lost")
+        self.first.run("nft delete table ip mute")
+        self.assert_undisturbed(self.first)
+
+    @LONG
     def test_a_node_without_a_guard_gives_way(self):
         """Its executor reports no failure, so the fencer must end the outage."""
         self.first.run("touch /run/guard-broken; pkill -KILL -x systole-guard")

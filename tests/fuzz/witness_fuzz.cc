@@ -17,6 +17,7 @@ std::vector<std::string> systole::fuzz::seeds() {
           to_text(witness::Board()),
           to_text(witness::Promises()),
           "memory-2 rights=holder=promised,current:db=forced requests=holder=1 forced-at=1",
+          "systole-witness-3 rights=holder=a terms=a=2000,b=2000 relying=a boots=a=1 clones=a=2",
           to_text(witness::PeerMessage()),
           to_text(model::WitnessReport()),
           answer};
@@ -33,6 +34,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       board && witness::parse_board(to_text(*board)) != board)
     __builtin_trap();
   systole::model::parse_witness_report(text);
+  const std::optional<witness::Record> record = witness::parse_record(text);
+  if (record && witness::parse_record(to_text(*record)) != record) __builtin_trap();
   witness::BootMemory memory = witness::parse_boot_memory(text).value_or(witness::BootMemory());
   memory.lease_end.reset();
   memory.running.reset();
@@ -40,10 +43,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                        memory);
   witness::Observation seen{.name = "a", .is_peer_member = true};
   for (const std::string_view line : systole::base::split(text, "\n")) {
-    seen.now += witness::kGuardTick;
+    seen.now += witness::kLongestGuardTick;
     if (const auto message = witness::parse_peer_message(line)) guard.step(seen, *message);
     if (guard.step(seen, witness::parse_etcd_answer(line)).lease_end >
-        seen.now + systole::model::kWitnessLease)
+        seen.now + systole::model::kFixedTerm)
       __builtin_trap();
   }
   return 0;

@@ -27,6 +27,8 @@ constexpr std::chrono::milliseconds kCarrierWait{8000};
 /// A network manager first removes all addresses, and then may set the link down.
 constexpr std::chrono::milliseconds kManagerTime{300};
 constexpr std::chrono::milliseconds kAnnouncerWait{2000};
+constexpr std::chrono::milliseconds kLateExpiry{2000};
+constexpr std::chrono::milliseconds kCollisionPause{100};
 
 SettingsHolder vmac_holder(const Call& call, const netlink::IpAddress& address) {
   return {call.state_directory(), "ip-vmac:" + address.text()};
@@ -170,6 +172,19 @@ uint32_t allowed_lifetime(const Call& call) {
   return board->has_lease(now) ? board->lifetime(now) : 0;
 }
 
+/// The kernel of a fenced node whose guard has stalled can remove the address late.
+Outcome await_no_collision(const Call& call, netlink::Socket& socket, Neighbours& neighbours,
+                           const netlink::Link& link) {
+  const bool is_leased = allowed_lifetime(call) != netlink::kForever;
+  const auto deadline = process::time_since_boot() + std::min(kLateExpiry, call.timeout() / 4);
+  Outcome free = check_collision(call, socket, neighbours, link);
+  while (!free.ok() && is_leased && process::time_since_boot() < deadline) {
+    std::this_thread::sleep_for(kCollisionPause);
+    free = check_collision(call, socket, neighbours, link);
+  }
+  return free;
+}
+
 Outcome without_lease() {
   return {Exit::kGeneric, "Neither the witness nor the other node lets this node serve"};
 }
@@ -183,7 +198,7 @@ Outcome add(const Call& call, const Config& config, const Holdings& holdings,
   if (!link) return failed(link.error());
   if (Outcome usable = check_link(call, *link); !usable.ok()) return usable;
   if (address.is_ipv6() ? !call.flag("nodad") : call.flag("run_arping")) {
-    if (Outcome free = check_collision(call, socket, neighbours, *link); !free.ok()) return free;
+    if (Outcome free = await_no_collision(call, socket, neighbours, *link); !free.ok()) return free;
   }
   if (config.vmac) {
     link = create_vmac(socket, address, *config.vmac, *link, vmac_holder(call, address));

@@ -17,10 +17,6 @@ std::string folder_of_id(const std::string& id) {
   return base::cat(machines::kWitnessFolder, "/", id);
 }
 
-std::string settings_copy_of(const std::string& id) {
-  return folder_of_id(id) + "/settings";
-}
-
 std::array<std::pair<std::string, std::string TlsFiles::*>, 3> tls_paths(const std::string& id) {
   const witness::Credentials paths = witness::credentials_of(id);
   return {{{paths.authority, &TlsFiles::authority},
@@ -103,7 +99,7 @@ base::Result<void> write_witness_folder(machines::Machine& node, const witness::
                                         const TlsFiles& tls) {
   using Kind = machines::FileInfo::Kind;
   base::Result<void> done = node.write({folder_of_id(settings.id), Kind::kFolder, 0700}, "");
-  if (done) done = node.write({settings_copy_of(settings.id)}, witness::to_text(settings));
+  if (done) done = node.write({witness::settings_copy_of(settings.id)}, witness::to_text(settings));
   for (const auto& [path, member] : tls_paths(settings.id)) {
     if (done && !(tls.*member).empty()) done = node.write({path, Kind::kFile, 0600}, tls.*member);
   }
@@ -122,7 +118,7 @@ base::Result<std::vector<witness::Settings>> list_witness_folders(machines::Mach
   for (const machines::FileInfo& file : *files) {
     const std::string id = file.path.substr(file.path.rfind('/') + 1);
     if (file.kind != machines::FileInfo::Kind::kFolder || file.path != folder_of_id(id)) continue;
-    const auto text = node.read(settings_copy_of(id));
+    const auto text = node.read(witness::settings_copy_of(id));
     if (!text) return text.error();
     const witness::Settings copy = witness::parse_settings(text->value_or("")).value_or({.id = id});
     // A folder that the user has copied under another name may describe the present witness.
@@ -132,7 +128,7 @@ base::Result<std::vector<witness::Settings>> list_witness_folders(machines::Mach
 }
 
 base::Result<void> use_record(machines::Machine& node, const char* verb, const std::string& id) {
-  const auto done = node.attempt({{guard_program(), verb, settings_copy_of(id)}});
+  const auto done = node.attempt({{guard_program(), verb, witness::settings_copy_of(id)}});
   if (!done) return done.error();
   if (done->code == 0) return {};
   return {base::Errc::kUnreachable, base::cat(node.name(), " cannot use the witness:\n  ",

@@ -53,7 +53,7 @@ base::Result<void> write_witness_folder(machines::Machine& node, const witness::
 base::Result<void> remove_witness_folder(machines::Machine& node, const std::string& id);
 /// The settings in those folders. They have only the id if the copy is missing.
 base::Result<std::vector<witness::Settings>> list_witness_folders(machines::Machine& node);
-/// Runs `try`, `create` or `delete` of the guard's program with that copy.
+/// Runs `try`, `create`, `follow` or `delete` of the guard's program with that copy.
 base::Result<void> use_record(machines::Machine& node, const char* verb, const std::string& id);
 
 base::Result<void> write_witness_settings(machines::Machine& node,

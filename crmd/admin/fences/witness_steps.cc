@@ -133,16 +133,28 @@ base::Result<void> arm_guards(const WitnessPlan& plan, bool is_replacement) {
   });
 }
 
-base::Result<void> create_record(const WitnessPlan& plan) {
-  base::Result<void> done = use_record(*plan.nodes.back().machine, "create", plan.settings.id);
-  if (!done) return done;
-  done = await_guards(plan.nodes, [](const model::WitnessReport& report) {
+/// Both guards use one record, and this node reaches it.
+bool can_hand_over(const WitnessNodes& nodes) {
+  const WitnessNode& own = nodes.back();
+  return own.report.trouble.empty() && std::ranges::all_of(nodes, [&](const WitnessNode& node) {
+           return node.settings.id == own.report.id && node.report.id == own.report.id;
+         });
+}
+
+base::Result<void> await_record(const WitnessPlan& plan) {
+  auto done = await_guards(plan.nodes, [](const model::WitnessReport& report) {
     return report.trouble.empty() ? lack_of_clearance(report) : trouble_clause(report);
   });
   if (!done) return done;
   return await_fencers(plan.nodes, [&](const model::WitnessReport& report) {
     return report.id == plan.settings.id && report.trouble.empty();
   });
+}
+
+base::Result<void> create_record(const WitnessPlan& plan) {
+  const base::Result<void> done =
+      use_record(*plan.nodes.back().machine, "create", plan.settings.id);
+  return done ? await_record(plan) : done;
 }
 
 base::Result<void> take_arming_back(const WitnessPlan& plan) {
@@ -202,7 +214,18 @@ machines::Steps witness_setup_steps(const WitnessPlan& plan) {
       });
     };
     const auto await_clear = [&plan] { return await_guards(plan.nodes, lack_of_clearance); };
-    machines::append(steps, {start, machines::passive_step(await_clear), arm});
+    machines::append(steps, {start, machines::passive_step(await_clear)});
+    if (can_hand_over(plan.nodes)) {
+      const auto follow = [&plan] {
+        return use_record(*plan.nodes.back().machine, "follow", plan.settings.id);
+      };
+      machines::append(steps,
+                       {{.description = "Moving the record to the new witness.", .run = follow},
+                        arm,
+                        machines::passive_step([&plan] { return await_record(plan); })});
+      return steps;
+    }
+    steps.push_back(arm);
   } else {
     start.take_back = [&plan] { return end_guards(plan.nodes); };
     arm.take_back = [&plan] { return take_arming_back(plan); };

@@ -9,7 +9,8 @@
 
 /// The order in which two nodes begin to use a witness, change to another one, and stop using it.
 /// A node must never be able to take a record that its peer does not obey. So the record is created
-/// after both guards are armed with its id, and no guard ends before both are unarmed.
+/// after both guards are armed with its id, and no guard ends before both are unarmed. A
+/// working record is instead handed over to the new witness; see fencing/witness/hand_over.h.
 namespace systole::crmd::fences {
 
 struct WitnessPlan {

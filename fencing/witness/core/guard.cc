@@ -29,13 +29,22 @@ bool has_no_writes_of_its_own(CopyState state) {
   return state == CopyState::kInSync || state == CopyState::kCatchingUp;
 }
 
+std::optional<Milliseconds> time_of(std::optional<std::int64_t> count) {
+  return count ? std::optional(Milliseconds(*count)) : std::nullopt;
+}
+
+std::optional<std::int64_t> count_of(std::optional<Milliseconds> time) {
+  return time ? std::optional(time->count()) : std::nullopt;
+}
+
 }  // namespace
 
 Guard::Guard(const std::string& run_id, Milliseconds now, Promises promises, BootMemory memory)
     : run_id_(run_id),
       rights_(std::move(memory.tenures), std::move(promises.promised)),
-      lease_(run_id, now,
-             memory.lease_end ? std::optional(Milliseconds(*memory.lease_end)) : std::nullopt),
+      lease_(run_id, time_of(memory.lease_end)),
+      peer_lease_(now, time_of(memory.peer_lease_end)),
+      identity_(memory.boot.id.empty() ? Boot{.id = run_id} : memory.boot),
       record_(promises.id, now, promises.revision.value_or(0)),
       running_(memory.running),
       is_leaving_(memory.is_leaving),
@@ -50,28 +59,33 @@ Promises Guard::promises() const {
 }
 
 BootMemory Guard::memory() const {
-  const std::optional<Milliseconds> end = lease_.end();
-  return {rights_.tenures(), end ? std::optional(end->count()) : std::nullopt, running_,
-          is_leaving_, is_peer_unguarded_};
+  return {.tenures = rights_.tenures(),
+          .lease_end = count_of(lease_.end()),
+          .running = running_,
+          .is_leaving = is_leaving_,
+          .is_peer_unguarded = is_peer_unguarded_,
+          .peer_lease_end = count_of(peer_lease_.known_end()),
+          .boot = identity_.boot()};
 }
 
 Decision Guard::step(const Observation& seen, const Event& event) {
   seen_ = seen;
   observe();
-  const bool could_rely_on_lease = may_rely_on_lease();
   std::visit([this](const auto& each) { on(each); }, event);
   renew_wishes();
   follow_rights();
-  // Until this moment, the peer may have served without a lease.
-  if (!could_rely_on_lease && may_rely_on_lease()) lease_.assume_peer_confirmed(seen.now);
   if (is_sole() || !needs_lease()) lease_.extend(seen.now);
   const auto* asked = std::get_if<Asked>(&event);
-  Decision decision{.says_yes = asked != nullptr && answer(*asked),
-                    .must_reset = must_reset_,
-                    .needs_lease = needs_lease(),
-                    .lease_end = lease_.end().value_or(Milliseconds()),
-                    .is_active = is_active(),
-                    .report = report()};
+  Decision decision{
+      .says_yes = asked != nullptr && answer(*asked),
+      .must_reset = must_reset_,
+      .needs_lease = needs_lease(),
+      .lease_end = lease_.end().value_or(Milliseconds()),
+      .address_end = lease_.address_end(),
+      .tick = std::min(model::question_interval(lease_.term()) / 2, kLongestGuardTick),
+      .successor = record_.successor(),
+      .is_active = is_active(),
+      .report = report()};
   if (seen.is_armed) decision.call = record_.next_call(seen.now, record_to_write(), hears_peer());
   decision.message = message_to_send();
   CHECK(!decision.says_yes || asked->request == GuardRequest::kGoodbye ||
@@ -84,16 +98,20 @@ Decision Guard::step(const Observation& seen, const Event& event) {
 void Guard::observe() {
   const Milliseconds now = seen_.now;
   if (record_.id() != seen_.id) record_.start_over(seen_.id, now);
+  lease_.set_term(term(), now);
+  record_.set_term(lease_.term());
   // The status that the winner brings along says nothing about a node that has had no lease.
   if (lease_.end())
     running_ = std::max(seen_.running, lease_.is_valid(now) ? 0 : running_.value_or(0));
+  std::erase_if(compared_,
+                [&](const auto& each) { return copy_state(each) != CopyState::kBypassed; });
+  for (const auto& [mirror, state] : seen_.copies) {
+    if (has_no_writes_of_its_own(state)) compared_.insert(mirror);
+  }
   if (seen_.has_manager) is_leaving_ = false;
   if (seen_.is_peer_member != true) peer_unheard_since_ = now;
   if (now - peer_unheard_since_.value_or(now) > kGuardStartTime) is_peer_unguarded_ = true;
-  if (!is_sole()) {
-    lease_.assume_peer_confirmed(now);
-    if (record_.is_cut_off(now) || !seen_.has_carrier) cut_off_at_ = now;
-  }
+  if (!is_sole() && (record_.is_cut_off(now) || !seen_.has_carrier)) cut_off_at_ = now;
 }
 
 void Guard::on(const Asked& asked) {
@@ -104,6 +122,7 @@ void Guard::on(const Asked& asked) {
   const bool is_for_mirror = !asked.mirror.empty();
   const std::string right = is_for_mirror ? copy_right(asked.mirror) : std::string(kSoleRight);
   if (asked.request == GuardRequest::kOverride && (is_for_mirror || !hears_peer())) {
+    if (!is_for_mirror && !is_sole()) peer_lease_.assume_confirmed(seen_.now, peer_term());
     rights_.force(right, record_.revision());
     if (!is_for_mirror) deposed_ = new_token();
   }
@@ -115,6 +134,10 @@ void Guard::on(const Asked& asked) {
 
 void Guard::on(const PeerMessage& message) {
   peer_ = message;
+  peer_heard_at_ = seen_.now;
+  // Release 0.6 waits only for the fixed term.
+  lease_.set_term(term(), seen_.now);
+  identity_.meet_peer();
   peer_unheard_since_.reset();
   is_peer_unguarded_ = !message.is_armed;
   // Rule 9.
@@ -124,18 +147,38 @@ void Guard::on(const PeerMessage& message) {
   accepted_ = must_reset_ ? "" : message.deposes;
   // Rule 6.
   const bool confirms = deposed_.empty() && !(is_sole() && seen_.now < withholds_until_);
-  if (cut_off_at_ < lease_.hear(message.lease, confirms, seen_.now)) cut_off_at_.reset();
+  if (lease_.answer(message.lease, confirms) && confirms)
+    peer_lease_.assume_confirmed(seen_.now, peer_term());
+  // The record may have allowed a longer lease since this message, and a sole node need not read
+  // it.
+  if (!is_sole()) peer_lease_.learn_term(seen_.now, peer_term());
+  if (cut_off_at_ < lease_.hear(message.lease, seen_.now)) cut_off_at_.reset();
   RightsMessage rights = message.rights;
   if (!seen_.is_armed) rights.requests.clear();
+  const Rights before = rights_;
   if (rights_.hear(rights)) record_.abandon_write();
+  // Rule 8. Until a promise, the peer may have used the witness. Until its end, it may have been
+  // sole.
+  if (rights_ != before) peer_lease_.assume_confirmed(seen_.now, peer_term());
 }
 
 void Guard::on(const RecordResult& result) {
-  const std::optional<Milliseconds> asked_at = record_.finish(seen_.now, result);
-  if (!asked_at || !seen_.is_armed || seen_.name.empty()) return;
+  const bool has_peer_relied = record_.record().entry_of_others(seen_.name).relies;
+  const std::optional<RecordView::Answer> answer = record_.finish(seen_.now, result);
+  if (!answer) return;
+  // Rule 8. A revision that this node has missed may have let the witness confirm the peer.
+  if (answer->follows_previous ? has_peer_relied && !is_sole() : !confines_peer())
+    peer_lease_.assume_confirmed(
+        seen_.now, std::max(result.record.entry_of_others(seen_.name).term, peer_term()));
+  if (!seen_.is_armed || seen_.name.empty()) return;
+  const NodeEntry own = result.record.entry_of(seen_.name);
+  identity_.read(own, contact());
+  if (identity_.is_displaced(contact())) return;
   rights_.read(result, seen_.name);
-  if (!result.record.names_other(kSoleRight, seen_.name) && !rights_.is_bound(kSoleRight))
-    lease_.extend(*asked_at);
+  // Rule 6.
+  if (own.relies && !result.record.names_other(kSoleRight, seen_.name) &&
+      !rights_.is_bound(kSoleRight))
+    lease_.extend(answer->called_at, own.term);
 }
 
 void Guard::wish(std::string_view right) {
@@ -153,10 +196,14 @@ void Guard::renew_wishes() {
   const bool is_peer_idle = peer_ && peer_->weight == 0;
   // The witness may die next, and the only node that serves must not depend on it then.
   if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) wish(kSoleRight);
+  // A node that still receives forms its new membership much later than its peer.
+  if (seen_.is_peer_member == true && !peer_unheard_since_ && weight() > 0 && goes_first() &&
+      seen_.now - peer_heard_at_ >= seen_.tolerance)
+    wish(kSoleRight);
   // Until Corosync stops, a promise can still replace a witness that has only just failed.
   if (hears_peer() && is_peer_idle && goes_on() && (is_leaving_ || peer_->is_leaving)) {
     wish(kSoleRight);
-    if (peer_->is_leaving && !record_.trouble(seen_.now).empty()) wish_for_left_copies();
+    if (peer_->is_leaving && !trouble().empty()) wish_for_left_copies();
   }
   std::erase_if(wishes_, [&](const auto& each) { return each.second.until <= seen_.now; });
   if (!could_serve() && !is_sole()) wishes_.erase(std::string(kSoleRight));
@@ -179,11 +226,13 @@ void Guard::wish_for_left_copies() {
 
 void Guard::follow_rights() {
   RightSet wanted;
-  for (const auto& each : wishes_) wanted.insert(each.first);
+  if (!identity_.is_on_probation(contact())) {
+    for (const auto& each : wishes_) wanted.insert(each.first);
+  }
   rights_.follow(wanted, settled_rights());
   if (!seen_.is_armed || !hears_peer()) return;
   for (const std::string& right : wanted) {
-    if (!record_.trouble(seen_.now).empty() || record_.record().names_other(right, seen_.name))
+    if (!trouble().empty() || record_.record().names_other(right, seen_.name))
       rights_.request(right, new_token());
   }
 }
@@ -209,12 +258,16 @@ bool Guard::is_turn_to_be_sole() const {
       record_.record().names_other(kSoleRight, seen_.name)) {
     return false;
   }
-  const bool goes_first =
-      peer_ ? model::runs_more(weight(), seen_.name, peer_->weight.value_or(0), peer_->name)
-            : weight() > 0;
-  const bool has_waited = seen_.now >= wished->second.since + model::kWitnessHeadStart &&
-                          !is_late_port_possible(cut_off_at_, seen_.now);
-  return goes_first || has_waited || hears_peer();
+  // A peer that is alive would have renewed its lease at the witness by now.
+  const bool is_peer_lease_over = seen_.now + lease_.term() / 2 >= peer_lease_.end();
+  const bool has_waited = seen_.now >= wished->second.since + model::head_start(lease_.term());
+  return goes_first() || hears_peer() ||
+         ((has_waited || is_peer_lease_over) && !is_late_port_possible(cut_off_at_, seen_.now));
+}
+
+bool Guard::goes_first() const {
+  return peer_ ? model::runs_more(weight(), seen_.name, peer_->weight.value_or(0), peer_->name)
+               : weight() > 0;
 }
 
 /// Rule 11. Nobody takes over from a node that has left in maintenance with its services.
@@ -241,24 +294,76 @@ RightSet Guard::due_rights() const {
 
 std::optional<Record> Guard::record_to_write() const {
   if (seen_.name.empty()) return std::nullopt;
-  const std::optional<Record> wanted =
-      rights_.next_record(record_.record(), seen_.name, due_rights());
-  Record next = wanted.value_or(record_.record());
+  const Record& present = record_.record();
+  std::optional<Record> wanted;
+  Record next = present;
+  if (identity_.is_displaced(contact())) {
+    identity_.sign(next.nodes[seen_.name], contact());
+  } else {
+    wanted = rights_.next_record(present, seen_.name, due_rights());
+    next = wanted.value_or(present);
+    divide_all_rights(next);
+    unlist_own_copies(next);
+    remove_replaced_node(next);
+    update_own_entry(next, wanted || next != present);
+  }
+  return wanted || next != present ? std::optional(next) : std::nullopt;
+}
+
+/// The parts can then be given back one by one.
+void Guard::divide_all_rights(Record& next) const {
   const std::string owner(next.owner_of(kAllRights));
   const bool may_divide = owner == seen_.name || (hears_peer() && owner != peer_->name);
-  // The parts can then be given back one by one.
-  if (may_divide && seen_.configuration.has_quorum &&
-      next.owners.erase(std::string(kAllRights)) > 0) {
-    next.owners.emplace(kSoleRight, owner);
-    for (const std::string& mirror : seen_.configuration.mirrors)
-      next.owners.emplace(copy_right(mirror), owner);
+  if (owner.empty() || !may_divide || !seen_.configuration.has_quorum) return;
+  next.owners.erase(std::string(kAllRights));
+  next.owners.emplace(kSoleRight, owner);
+  for (const std::string& mirror : seen_.configuration.mirrors)
+    next.owners.emplace(copy_right(mirror), owner);
+}
+
+/// Rule 4. The guard of the healthy copy does this itself, unless it is dead.
+void Guard::unlist_own_copies(Record& next) const {
+  const std::string& peer = seen_.configuration.peer;
+  if (peer.empty() || !lease_.needs_witness(seen_.now)) return;
+  for (const std::string& mirror : compared_) {
+    if (copy_state(mirror) != CopyState::kInSync && rights_.is_idle(copy_right(mirror)))
+      next.owners.emplace(copy_right(mirror), peer);
   }
-  // A node that has been replaced by one with another name cannot give its rights back.
+}
+
+/// A node that has been replaced by one with another name cannot remove its own entries.
+void Guard::remove_replaced_node(Record& next) const {
+  if (!hears_peer()) return;
+  const auto is_third = [&](const std::string& node) {
+    return node != seen_.name && node != peer_->name;
+  };
   std::erase_if(next.owners, [&](const auto& entry) {
-    return hears_peer() && entry.second != seen_.name && entry.second != peer_->name &&
-           rights_.is_idle(entry.first) && peer_->rights.idle.contains(entry.first);
+    return is_third(entry.second) && rights_.is_idle(entry.first) &&
+           peer_->rights.idle.contains(entry.first);
   });
-  return wanted || next != record_.record() ? std::optional(next) : std::nullopt;
+  if (next.nodes.contains(seen_.name))
+    std::erase_if(next.nodes, [&](const auto& entry) { return is_third(entry.first); });
+}
+
+/// Rule 6. `is_written` says that the record changes anyway.
+void Guard::update_own_entry(Record& next, bool is_written) const {
+  if (next.nodes.empty()) {
+    // Release 0.6 can read only version 2.
+    if (!hears_peer() || !peer_->lease.term || peer_->name.empty()) return;
+    const NodeEntry fixed = next.entry_of(seen_.name);
+    next.nodes = {{seen_.name, fixed}, {peer_->name, fixed}};
+  }
+  NodeEntry& entry = next.nodes[seen_.name];
+  const NodeEntry before = entry;
+  entry.relies = lease_.needs_witness(seen_.now) &&
+                 (before.relies || (needs_lease() && !is_barred(kSoleRight)));
+  identity_.sign(entry, contact());
+  // Reads with the old entry go on until this write takes effect, so its term must not shrink.
+  if (before.relies) {
+    entry.term = std::max(before.term, lease_.term());
+  } else if (is_written || entry != before) {
+    entry.term = lease_.term();
+  }
 }
 
 bool Guard::answer(const Asked& asked) {
@@ -271,8 +376,7 @@ bool Guard::answer(const Asked& asked) {
   if (asked.request != GuardRequest::kOutwait && asked.request != GuardRequest::kDepose)
     return true;
   // Rules 8 and 12.
-  if (!lease_.has_peer_expired(seen_.now) || is_late_port_possible(cut_off_at_, seen_.now))
-    return false;
+  if (seen_.now < peer_lease_.end() || is_late_port_possible(cut_off_at_, seen_.now)) return false;
   if (asked.request == GuardRequest::kOutwait) return true;
   if (is_peer_unguarded_ || !may_rely_on_lease()) return false;
   // An earlier acceptance says nothing about the services that the peer has got since.
@@ -306,8 +410,7 @@ model::WitnessReport Guard::report() const {
   }
   const std::string lease = lease_right(seen_.configuration.peer);
   return {.id = seen_.id,
-          .trouble = seen_.is_armed ? record_.trouble(seen_.now)
-                                    : std::string(model::witness_trouble::kUnarmed),
+          .trouble = trouble(),
           .holder = std::string(record_.record().owner_of(kSoleRight)),
           .is_sole = is_sole(),
           .is_clear = is_clear(),
@@ -316,7 +419,27 @@ model::WitnessReport Guard::report() const {
           .is_held = is_active() && !lease_.is_valid(seen_.now),
           .hears_peer = hears_peer(),
           .unlisted = base::join(unlisted, ","),
-          .is_peer_unleased = seen_.configuration.fences_by_lease && is_barred(lease)};
+          .is_peer_unleased = seen_.configuration.fences_by_lease && is_barred(lease),
+          .has_clone = identity_.has_clone(contact())};
+}
+
+std::string Guard::trouble() const {
+  if (!seen_.is_armed) return std::string(model::witness_trouble::kUnarmed);
+  if (identity_.is_displaced(contact())) return std::string(model::witness_trouble::kDisplaced);
+  return record_.trouble(seen_.now);
+}
+
+Milliseconds Guard::term() const {
+  const bool may_have_old_peer = record_.record().nodes.empty() || (peer_ && !peer_->lease.term);
+  return std::min(model::term_for(seen_.tolerance),
+                  may_have_old_peer ? model::kFixedTerm : model::kLongestTerm);
+}
+
+/// As the peer has named it last. Before that, PeerLease assumes the longest one.
+Milliseconds Guard::peer_term() const {
+  if (!peer_) return lease_.term();
+  return std::clamp(time_of(peer_->lease.term).value_or(model::kFixedTerm), Milliseconds(),
+                    model::kLongestTerm);
 }
 
 /// Rule 5.

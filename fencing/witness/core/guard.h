@@ -2,20 +2,20 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 
+#include "fencing/witness/core/identity.h"
 #include "fencing/witness/core/lease.h"
 #include "fencing/witness/core/observation.h"
 #include "fencing/witness/core/record_view.h"
 #include "fencing/witness/core/rights.h"
 #include "lib/model/witness.h"
-#include "lib/model/witness_times.h"
 
 namespace systole::witness {
 
-/// The shell makes a step at least this often.
-inline constexpr Milliseconds kGuardTick{250};
+inline constexpr Milliseconds kLongestGuardTick{250};
 
 struct Tick {};
 struct Asked {
@@ -32,7 +32,10 @@ struct Decision {
   bool must_reset = false;               ///< this node was fenced, and still has services
   bool needs_lease = true;               ///< the peer could take over when it ends
   Milliseconds lease_end{};
-  bool is_active = false;  ///< something runs here that the lease is for
+  Milliseconds address_end{};             ///< see Lease::address_end()
+  Milliseconds tick = kLongestGuardTick;  ///< the shell makes a step at least this often
+  std::string successor{};                ///< the shell changes to the settings with this id
+  bool is_active = false;                 ///< something runs here that the lease is for
   model::WitnessReport report{};
 };
 
@@ -68,7 +71,12 @@ class Guard {
   RightSet due_rights() const;
   bool is_turn_to_be_sole() const;
   bool needs_win(std::string_view mirror) const;
+  bool goes_first() const;
   std::optional<Record> record_to_write() const;
+  void unlist_own_copies(Record& next) const;
+  void remove_replaced_node(Record& next) const;
+  void divide_all_rights(Record& next) const;
+  void update_own_entry(Record& next, bool is_written) const;
 
   bool answer(const Asked& asked);
   std::optional<PeerMessage> message_to_send();
@@ -77,7 +85,13 @@ class Guard {
 
   bool is_sole() const { return rights_.owns(kSoleRight); }
   bool may_rely_on_lease() const;
+  /// Only this node can give the peer a new lease, and it knows when the last one ends.
+  bool confines_peer() const { return is_sole() && may_rely_on_lease() && peer_lease_.known_end(); }
   bool needs_lease() const;
+  Milliseconds term() const;
+  Milliseconds peer_term() const;
+  std::string trouble() const;
+  Identity::Contact contact() const { return {seen_.now, hears_peer(), is_sole()}; }
   bool is_barred(std::string_view right) const;
   bool is_stale() const;
   bool is_clear() const;
@@ -96,8 +110,12 @@ class Guard {
   Observation seen_;
   Rights rights_;
   Lease lease_;
+  PeerLease peer_lease_;
+  Identity identity_;
   RecordView record_;
   std::map<std::string, Wish, std::less<>> wishes_;  ///< by right
+  /// The mirrors whose other copy is known to have every write, because it has stayed connected.
+  std::set<std::string, std::less<>> compared_;
 
   // BootMemory has these three.
   std::optional<std::int64_t> running_;
@@ -105,6 +123,7 @@ class Guard {
   bool is_peer_unguarded_;
 
   std::optional<PeerMessage> peer_;  ///< the last one received
+  Milliseconds peer_heard_at_{};
   PeerMessage sent_;
   /// When the peer joined Corosync; nothing once its guard has spoken.
   std::optional<Milliseconds> peer_unheard_since_;

@@ -27,6 +27,9 @@ struct MemoryWords : BootMemory {
   std::string rights{};
   std::string requests{};
   std::optional<std::int64_t> forced_at{};
+  std::string boot_id{};
+  std::string standing{};
+  bool has_met_peer = false;
 };
 
 constexpr std::string_view kMemoryVersion = "memory-2";
@@ -38,11 +41,17 @@ constexpr auto kMemoryFields = std::to_array<model::WordField<MemoryWords>>({
     {.name = "running", .number = &MemoryWords::running},
     {.name = "leaving", .flag = &MemoryWords::is_leaving},
     {.name = "peer-unguarded", .flag = &MemoryWords::is_peer_unguarded},
+    {.name = "peer-lease-end", .number = &MemoryWords::peer_lease_end},
+    {.name = "boot", .text = &MemoryWords::boot_id},
+    {.name = "standing", .text = &MemoryWords::standing},
+    {.name = "met-peer", .flag = &MemoryWords::has_met_peer},
 });
 
 // In the order of the enumerators.
 constexpr auto kTenureNames = std::to_array<std::string_view>(
     {"unsettled", "idle", "asking", "promised", "forced", "recorded"});
+constexpr auto kStandingNames =
+    std::to_array<std::string_view>({"new", "recorded", "yielding", "clone"});
 
 /// Leaves out what contradicts the rest, so that a damaged note cannot break an invariant.
 Tenures tenures_in(const MemoryWords& words) {
@@ -75,7 +84,10 @@ std::string to_text(const BootMemory& memory) {
     rights.emplace(right, kTenureNames.at(static_cast<std::size_t>(tenure)));
   return model::write_words<MemoryWords>(
       kMemoryVersion, kMemoryFields,
-      {memory, list_text(rights), list_text(memory.tenures.requests), memory.tenures.forced_at});
+      {memory, list_text(rights), list_text(memory.tenures.requests), memory.tenures.forced_at,
+       memory.boot.id,
+       std::string(kStandingNames.at(static_cast<std::size_t>(memory.boot.standing))),
+       memory.boot.has_met_peer});
 }
 
 std::optional<Promises> parse_promises(std::string_view text) {
@@ -91,6 +103,10 @@ std::optional<BootMemory> parse_boot_memory(std::string_view text) {
   auto words = model::read_words<MemoryWords>(kMemoryVersion, kMemoryFields, text);
   if (!words) return std::nullopt;
   words->tenures = tenures_in(*words);
+  words->boot = {.id = words->boot_id, .has_met_peer = words->has_met_peer};
+  if (const auto* found = std::ranges::find(kStandingNames, words->standing);
+      found != kStandingNames.end())
+    words->boot.standing = static_cast<Boot::Standing>(found - kStandingNames.begin());
   return static_cast<const BootMemory&>(*words);
 }
 

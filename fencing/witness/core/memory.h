@@ -39,13 +39,30 @@ struct Tenures {
   bool operator==(const Tenures&) const = default;
 };
 
+/// This boot of the machine, and its place in the record; see Identity.
+struct Boot {
+  enum class Standing : std::uint8_t {
+    kNew,       ///< the record has not named it yet
+    kRecorded,  ///< it acts as the node
+    kYielding,  ///< another boot has replaced it; it acts as the node only if it hears the peer
+    kClone,     ///< a boot that hears the peer has replaced it
+  };
+  std::string id{};  ///< the first guard after the boot chooses it
+  Standing standing = Standing::kNew;
+  bool has_met_peer = false;
+
+  bool operator==(const Boot&) const = default;
+};
+
 /// What outlasts a restart of the guard, but not a boot. The defaults are those after a boot.
 struct BootMemory {
   Tenures tenures{};
   std::optional<std::int64_t> lease_end{};  ///< in milliseconds since the boot
   std::optional<std::int64_t> running{};    ///< Observation::running; it never falls in a hold
   bool is_leaving = false;
-  bool is_peer_unguarded = false;  ///< the peer's addresses may be permanent
+  bool is_peer_unguarded = false;                ///< the peer's addresses may be permanent
+  std::optional<std::int64_t> peer_lease_end{};  ///< see PeerLease::known_end()
+  Boot boot{};
 
   bool operator==(const BootMemory&) const = default;
 };

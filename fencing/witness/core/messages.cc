@@ -23,6 +23,7 @@ constexpr auto kMessageFields = std::to_array<model::WordField<MessageWords>>({
     {.name = "question", .text = &MessageWords::question},
     {.name = "answers", .text = &MessageWords::answers},
     {.name = "confirms", .flag = &MessageWords::confirms},
+    {.name = "term", .number = &MessageWords::term},
     {.name = "armed", .flag = &MessageWords::is_armed},
     {.name = "goes-on", .flag = &MessageWords::goes_on},
     {.name = "clear", .flag = &MessageWords::is_clear},

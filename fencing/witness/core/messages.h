@@ -13,6 +13,8 @@ struct LeaseMessage {
   std::string question{};  ///< names the sender's last request for a lease
   std::string answers{};   ///< the last question that the sender has received
   bool confirms = false;   ///< it grants that lease
+  /// The length of the sender's leases, in milliseconds. Release 0.6 names none.
+  std::optional<std::int64_t> term{};
 
   bool operator==(const LeaseMessage&) const = default;
 };

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -18,6 +19,7 @@ enum class CopyState : std::uint8_t {
   kInSync,      ///< connected, and both copies are up to date
   kAhead,       ///< the peer's copy is behind, or has no disk
   kCatchingUp,  ///< this copy is behind, and is being brought up to date or bypassed
+  kBypassed,    ///< a secondary without a disk, whose peer DRBD calls up to date
   kBehind,
 };
 
@@ -42,6 +44,8 @@ struct Observation {
   base::Milliseconds now{};  ///< since the boot, including the time of a suspension
   std::string name{};        ///< of this node; empty until Corosync has run
   std::string id{};          ///< of the record
+  /// Corosync's, as last known. The default gives the fixed term.
+  base::Milliseconds tolerance = std::chrono::seconds(6);
   bool is_armed = true;
   bool has_carrier = true;               ///< on the interface that leads to the witness
   std::optional<bool> is_peer_member{};  ///< nothing while Corosync does not run

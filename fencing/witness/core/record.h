@@ -1,20 +1,41 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "fencing/witness/core/right_names.h"
-#include "lib/base/duration.h"
+#include "lib/model/witness_times.h"
 
 namespace systole::witness {
 
 using base::Milliseconds;
 
+/// What the record says about one node. Apart from the conversion, only that node changes it.
+struct NodeEntry {
+  /// Bounds each lease that the node has got from the witness, or has given itself as the owner of
+  /// a right that it has given back.
+  Milliseconds term{};
+  bool relies = false;  ///< reads of the record confirm the node's lease
+  std::string boot{};   ///< the boot of the machine that acts as this node
+  std::string clone{};  ///< the boot of another machine with the same name
+
+  bool operator==(const NodeEntry&) const = default;
+};
+
 /// What the witness stores. A mirror without an entry has two current copies.
 struct Record {
   RightMap owners{};
+  /// Empty in version 2, which release 0.6 can read. There, each node relies with the fixed term.
+  std::map<std::string, NodeEntry, std::less<>> nodes{};
+  std::string successor{};  ///< the id of the record that has replaced this one
+  bool is_void = false;     ///< a guard has found that it was rolled back
+
+  NodeEntry entry_of(std::string_view node) const;
+  /// The longest term of the other nodes, and whether one of them relies on the witness.
+  NodeEntry entry_of_others(std::string_view node) const;
 
   /// Empty for nobody.
   std::string_view owner_of(std::string_view right) const { return value_for(owners, right); }
@@ -25,7 +46,8 @@ struct Record {
   bool operator==(const Record&) const = default;
 };
 
-/// The value of the key in etcd, such as "systole-witness-2 current:db=node1,holder=node1".
+/// The value of the key in etcd, such as "systole-witness-2 current:db=node1,holder=node1". Version
+/// 3 has words, such as "systole-witness-3 rights=holder=node1 terms=node1=2000,node2=2000".
 std::string to_text(const Record& record);
 /// Nothing for a damaged record or a later version. The holder of version 1 owns kAllRights.
 std::optional<Record> parse_record(std::string_view text);

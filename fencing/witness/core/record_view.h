@@ -18,6 +18,9 @@ class RecordView {
   /// The settings name another record. The result of a call that is under way is ignored.
   void start_over(std::string id, Milliseconds now);
 
+  /// The times of the calls follow this node's term.
+  void set_term(Milliseconds term) { term_ = term; }
+
   /// The acknowledgement of a write that is under way will be ignored.
   void abandon_write() { ignores_pending_ |= pending_ == RecordCall::Kind::kWrite; }
 
@@ -25,8 +28,13 @@ class RecordView {
   std::optional<RecordCall> next_call(Milliseconds now, const std::optional<Record>& wanted,
                                       bool may_probe);
 
-  /// If the result is a valid record, returns when its call began.
-  std::optional<Milliseconds> finish(Milliseconds now, const RecordResult& result);
+  struct Answer {
+    Milliseconds called_at{};
+    /// This node has seen each revision since its previous answer.
+    bool follows_previous = false;
+  };
+  /// Nothing unless the result is a valid record.
+  std::optional<Answer> finish(Milliseconds now, const RecordResult& result);
 
   /// The witness is silent, and the cause may be this node's own network.
   bool is_cut_off(Milliseconds now) const;
@@ -35,16 +43,20 @@ class RecordView {
   /// As last read; before that, it names nobody.
   const Record& record() const { return record_; }
   std::int64_t revision() const { return revision_; }
+  /// The id of the record that has replaced this one; empty if none has.
+  const std::string& successor() const { return successor_; }
 
  private:
   bool is_silent(Milliseconds now) const;
+  std::string fault_in(const RecordResult& result);
 
   std::string id_;
+  Milliseconds term_ = model::kFixedTerm;
   std::optional<RecordCall::Kind> pending_;
   bool ignores_pending_ = false;
   Milliseconds called_at_{};
   Milliseconds next_read_{};
-  Milliseconds next_write_{};
+  int writes_since_read_ = 0;
   Milliseconds next_probe_{};
   Milliseconds answered_at_;
   bool has_answered_ = false;
@@ -54,6 +66,9 @@ class RecordView {
   std::string read_trouble_;
   Record record_;
   std::int64_t revision_;
+  std::string successor_;
+  bool is_rolled_back_ = false;
+  std::optional<std::int64_t> revision_to_void_;
 };
 
 }  // namespace systole::witness

@@ -46,6 +46,8 @@ class Rights {
   const Tenures& tenures() const { return tenures_; }
   const RightMap& promised() const { return promised_; }
 
+  bool operator==(const Rights&) const = default;
+
  private:
   Tenure tenure_of(std::string_view right) const;
   void become(const std::string& right, Tenure tenure);

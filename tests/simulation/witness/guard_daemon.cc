@@ -79,7 +79,7 @@ bool GuardDaemon::ask(model::GuardRequest request, const std::string& mirror_nam
 }
 
 void GuardDaemon::tick() {
-  process_.later(witness::kGuardTick, [this] { tick(); });
+  process_.later(tick_interval_, [this] { tick(); });
   seen_.has_carrier = !room_.has(place_.without_carrier);
   step(witness::Tick{});
 }
@@ -87,6 +87,7 @@ void GuardDaemon::tick() {
 bool GuardDaemon::step(const witness::Event& event) {
   seen_.now = machine_.clock().steady();
   seen_.id = etcd_.id();
+  if (seen_.is_peer_member) seen_.tolerance = place_.tolerance;
   kernel_.observe(seen_);
   const std::size_t promises = guard_->promises().promised.size();
   const witness::Decision decision = guard_->step(seen_, event);
@@ -96,6 +97,7 @@ bool GuardDaemon::step(const witness::Event& event) {
     machine_.reset_soon();
     return false;
   }
+  tick_interval_ = decision.tick;
   if (guard_->promises().promised.size() > promises) room_.note(side_, "promises");
   publish(decision, std::holds_alternative<witness::Tick>(event));
   if (decision.call) call(*decision.call);
@@ -116,8 +118,8 @@ void GuardDaemon::publish(const witness::Decision& decision, bool is_tick) {
   }
   const bool had_lease = board_.has_lease(seen_.now);
   const bool is_renewed =
-      board_.lease_end != decision.lease_end || board_.is_armed != decision.needs_lease;
-  board_.lease_end = decision.lease_end;
+      board_.lease_end != decision.address_end || board_.is_armed != decision.needs_lease;
+  board_.lease_end = decision.address_end;
   board_.is_armed = decision.needs_lease;
   if (!had_lease && board_.has_lease(seen_.now)) ++board_.lapses;
   if ((is_renewed || is_tick) && kernel_.renew_addresses()) ++board_.lapses;

@@ -58,6 +58,7 @@ class GuardDaemon {
   std::unique_ptr<witness::Guard> guard_;
 
   witness::Observation seen_;
+  base::Milliseconds tick_interval_ = witness::kLongestGuardTick;
   std::string last_message_;
   bool is_saving_ = false;
 };

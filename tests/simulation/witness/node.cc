@@ -198,6 +198,7 @@ bool WitnessNode::renew_addresses() {
   const std::chrono::seconds lifetime = address_lifetime();
   bool has_restored = false;
   for (Service& service : services_) {
+    if (report().is_held) service.address_end = std::min(service.address_end, world_.now());
     if (!service.claims_address || lifetime == 0s) continue;
     has_restored = has_restored || service.address_end <= world_.now();
     // The kernel's timer is coarse.

@@ -27,6 +27,8 @@ class Room {
     Spell var_stalled;
     Spell var_full;
     Spell var_read_only;  ///< a boot ends it
+    /// What the guard is told. The model of Corosync has timeouts of its own.
+    base::Milliseconds tolerance = 3s;
   };
 
   explicit Room(Installation& installation) : at(installation), world(installation.world) {}

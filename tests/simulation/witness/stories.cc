@@ -31,11 +31,13 @@ class Story {
     expect_service("while the node with the dead disk is off");
   }
 
-  /// All storage of the serving node fails. After a power failure, that node boots first.
+  /// All storage of the serving node fails. After a power failure, that node boots first. The
+  /// guard of the healthy node may be dead.
   void storage_fails() {
+    if (world_.chance(30)) pair_.nodes[standby_].kill_guard(kUntilEnded);
     begin(place(serving_).var_read_only);
     for (DrbdModel& drbd : pair_.mirrors) begin(drbd.at(serving_).failed_disk);
-    wait(3s, 25s);
+    wait(5s, 25s);
     cut(standby_);
     cut(serving_);
     for (DrbdModel& drbd : pair_.mirrors) drbd.at(serving_).failed_disk = {};

@@ -43,6 +43,7 @@ class WitnessTrial : private Surroundings {
   }
   void conflict_found(Machine&, const std::string&) override { ++verdict_.conflicts; }
 
+  void choose_tolerances();
   void cause_one_fault();
   void cause_many_faults();
 
@@ -75,6 +76,15 @@ void WitnessTrial::run_fence_agent(const Machine& from, const fencing::RunAgent&
   });
 }
 
+/// Below 3 s, the kernel alone does not remove an address in time.
+void WitnessTrial::choose_tolerances() {
+  const auto draw = [this] { return world_.one_of<base::Milliseconds>({3s, 3s, 6s, 10s}); };
+  room_.places[0].tolerance = draw();
+  room_.places[1].tolerance = world_.chance(20) ? draw() : room_.places[0].tolerance;
+  world_.trace("the tolerances are ", room_.places[0].tolerance.count(), " and ",
+               room_.places[1].tolerance.count(), " ms");
+}
+
 void WitnessTrial::cause_one_fault() {
   const Trouble trouble = pair_.troubles.draw(Trouble::kHang, Trouble::kWipedWitness);
   // A node without a guard resets itself after 30 s, and a primary without a disk moves then.
@@ -100,6 +110,7 @@ void WitnessTrial::cause_many_faults() {
     const Microseconds longest =
         trouble == Trouble::kPowerFailure ? 180s : world_.one_of<Microseconds>({12s, 40s, 90s});
     const Microseconds time = world_.between(500ms, longest);
+    if (world_.chance(15)) choose_tolerances();
     pair_.troubles.cause(trouble, world_.random().next() % 2, time);
     end = std::max(end, world_.now() + time);
     // A third of the faults hit the recovery from the previous one.
@@ -111,6 +122,7 @@ void WitnessTrial::cause_many_faults() {
 }
 
 Verdict WitnessTrial::run() {
+  choose_tolerances();
   pair_.set_up();
   if (pair_.settle()) cause_one_fault();
   if (!world_.violation()) run_story(pair_, seed_);

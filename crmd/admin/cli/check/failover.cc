@@ -37,9 +37,11 @@ void add_corosync_phases(const Facts& facts, std::vector<Phase>& phases) {
 
 Phase delay_phase(const Facts& facts, const std::string& target, const fencing::Device& device) {
   if (facts.fencing.has_witness()) {
-    const Milliseconds wait =
-        model::kWitnessHeadStart + model::kWitnessLease + model::kWitnessMargin;
-    return {"fence-delay", wait, wait, "the lease of the lost node, with its margins"};
+    const Milliseconds term =
+        facts.corosync ? model::term_for(facts.corosync->token + facts.corosync->consensus)
+                       : model::kFixedTerm;
+    return {"fence-delay", kNoTime, model::head_start(term) + model::term_with_margin(term),
+            "the lease of the lost node, if it still reaches the witness"};
   }
   const Milliseconds turn = facts.fencing.turn();
   if (turn > kNoTime && (!facts.corosync || facts.corosync->two_node)) {

@@ -53,9 +53,18 @@ TEST(WitnessFormats, ADamagedRecordDoesNotNameNobody) {
   EXPECT_EQ(parse_record("systole-witness-2"), Record());
   EXPECT_EQ(parse_record("systole-witness-2 current:db=node1,holder=node2"),
             (Record{{{"current:db", "node1"}, {"holder", "node2"}}}));
-  for (const char* text : {"", "systole-witness-3", "systole-witness-1 hold",
-                           "systole-witness-1 holder=", "systole-witness-1 all=node1",
-                           "systole-witness-2 current:db", "systole-witness-2 holder=a,"})
+  const Record third{
+      .owners = {{"holder", "a"}},
+      .nodes = {{"a", {Milliseconds(2000), true, "7", "8"}}, {"b", {Milliseconds(4000)}}}};
+  EXPECT_EQ(
+      parse_record(
+          "systole-witness-3 rights=holder=a terms=a=2000,b=4000 relying=a boots=a=7 clones=a=8"),
+      third);
+  for (const char* text :
+       {"", "systole-witness-3", "systole-witness-4 terms=a=1", "systole-witness-3 terms=a=x",
+        "systole-witness-3 terms=a=1 relying=b", "systole-witness-3 terms=a=1 right",
+        "systole-witness-1 hold", "systole-witness-1 holder=", "systole-witness-1 all=node1",
+        "systole-witness-2 current:db", "systole-witness-2 holder=a,"})
     EXPECT_FALSE(parse_record(text)) << text;
 }
 

@@ -5,11 +5,11 @@ namespace {
 
 using enum model::GuardRequest;
 
-TEST_F(Guards, FenceADeadNode_AfterTheHeadStartTheLeaseAndTheMargin) {
+TEST_F(Guards, FenceADeadNode_AfterTheLeaseAndTheMargin) {
   kill(a);
-  pass(7s);
+  pass(5s);
   EXPECT_FALSE(b.got_yes);
-  pass(kGuardTick);
+  pass(1s + kGuardTick);
   EXPECT_TRUE(b.got_yes);
   EXPECT_EQ(holder(), "b");
   set_witness(false);
@@ -40,7 +40,8 @@ TEST_F(Guards, ResetAFencedNodeWithServices_EvenAfterTheWinnersBoot) {
 
 TEST_F(Guards, GiveTheLeaseBack_TheNodeReturnsBeforeItIsFenced) {
   kill(a);
-  pass(6s);
+  pass(5s);
+  ASSERT_TRUE(b.is_sole());
   meet();
   pass(1s);
   EXPECT_TRUE(a.has_lease() && !a.last.must_reset);
@@ -51,7 +52,7 @@ TEST_F(Guards, WaitForALatePort_AfterALossOfTheWitnessOrTheCarrier) {
     kill(a);
     b.wish.reset();
     *works = false;
-    pass(works == &b.reaches_witness ? 3s : 1s);
+    pass(works == &b.reaches_witness ? 6s : 1s);
     *works = true;
     b.wish = Asked{kDepose};
     pass(29s);
@@ -80,7 +81,7 @@ TEST_F(Guards, NeedNoWitness_WhileTheyAreTogether) {
 
 TEST_F(Guards, NeverTakeAWipedRolledBackOrFullWitnessForAYes) {
   const RecordResult intact = record;
-  for (const std::string trouble : {"missing", "rolled-back", "read-only"}) {
+  for (const std::string trouble : {"missing", "read-only", "rolled-back"}) {
     is_full = trouble == "read-only";
     record = is_full ? intact
                      : RecordResult{.trouble = trouble == "missing" ? trouble : "", .revision = 1};

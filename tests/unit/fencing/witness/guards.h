@@ -8,6 +8,9 @@ namespace systole::witness {
 
 using namespace std::chrono_literals;
 
+/// This is the tick of a guard with a tolerance of 3 s or more.
+inline constexpr Milliseconds kGuardTick = kLongestGuardTick;
+
 struct GuardedNode {
   GuardedNode(const std::string& name, const std::string& peer)
       : guard(name, {}, {}, {}),
@@ -32,6 +35,11 @@ struct GuardedNode {
     wish.reset();
   }
 
+  void restart() {
+    guard = Guard("restarted", seen.now, disk,
+                  parse_boot_memory(to_text(guard.memory())).value_or(BootMemory()));
+  }
+
   Promises disk;
   Guard guard;
   Observation seen;
@@ -39,6 +47,8 @@ struct GuardedNode {
   std::optional<Asked> wish;  ///< repeated in each tick
   bool got_yes = false;
   bool is_running = true;
+  bool is_heard = true;  ///< its messages arrive
+  bool is_old = false;   ///< its messages have the words of release 0.6
   bool reaches_witness = true;
   bool has_disk = true;
   bool gets_results = true;
@@ -49,7 +59,7 @@ struct GuardedNode {
 struct Guards : testing::Test {
   Guards() {
     a.seen.in_kernel = 1;
-    pass(5s);
+    pass(10s);
   }
 
   RecordResult call(const RecordCall& wanted) {
@@ -67,9 +77,11 @@ struct Guards : testing::Test {
     if (node.has_disk) node.disk = node.guard.promises();
     node.seen.saved = node.disk == node.guard.promises() ? std::optional(node.disk) : std::nullopt;
     GuardedNode& other = &node == &a ? b : a;
-    if (decision.message) last_text = to_text(*decision.message);
-    if (decision.message && node.seen.is_peer_member == true && other.is_running)
-      step(other, parse_peer_message(last_text).value_or(PeerMessage()));
+    if (decision.message && node.seen.is_peer_member == true && node.is_heard && other.is_running) {
+      PeerMessage message = parse_peer_message(to_text(*decision.message)).value_or(PeerMessage());
+      if (node.is_old) message.lease.term.reset();
+      step(other, message);
+    }
     if (!decision.call) return decision.says_yes;
     const RecordResult result =
         node.reaches_witness ? call(*decision.call) : RecordResult{.trouble = "silent"};
@@ -79,13 +91,28 @@ struct Guards : testing::Test {
   }
 
   void pass(Milliseconds time) {
-    for (; time > 0s; time -= kGuardTick) {
-      a.seen.now = b.seen.now += kGuardTick;
+    for (Milliseconds tick{}; time > 0s; time -= tick) {
+      tick = std::min(a.last.tick, b.last.tick);
+      a.seen.now = b.seen.now += tick;
       for (GuardedNode* node : {&b, &a}) {
         if (node->is_running) node->got_yes = step(*node, node->wish ? Event(*node->wish) : Tick{});
       }
       EXPECT_FALSE(a.is_running && b.is_running && a.is_sole() && b.is_sole());
+      EXPECT_FALSE(!b.guard.promises().deposed.empty() && !a.is_sole() && a.has_lease());
     }
+  }
+
+  /// Returns how long it has taken, or a minute.
+  template <typename Condition>
+  Milliseconds pass_until(Condition condition) {
+    const Milliseconds began = a.seen.now;
+    while (!condition() && a.seen.now < began + 60s) pass(1ms);
+    return a.seen.now - began;
+  }
+
+  void set_tolerance(Milliseconds tolerance) {
+    a.seen.tolerance = b.seen.tolerance = tolerance;
+    pass(40s);
   }
 
   void split() {
@@ -130,7 +157,6 @@ struct Guards : testing::Test {
   GuardedNode a{"a", "b"};
   GuardedNode b{"b", "a"};
   RecordResult record{.revision = 2};
-  std::string last_text;  ///< the last message of either guard
   bool is_full = false;
 };
 

@@ -66,14 +66,31 @@ TEST_F(Leases, ExpireAndReturn_AndLeaveTheNodesRouteAlone) {
   EXPECT_TRUE(holds("ip addr | grep -q e0:web && ! ip addr | grep -q dynamic"));
 }
 
+TEST_F(Leases, EndAtOnceInAHold_AndReturn) {
+  LeasedAddresses addresses(*socket, folder, {});
+  addresses.follow(leased);
+  addresses.follow({.report = {.is_held = true}});
+  EXPECT_FALSE(holds("ip addr | grep -qE '(2[.]|db8::)9/'"));
+  EXPECT_TRUE(addresses.follow(leased));
+  EXPECT_TRUE(holds("[ $(ip addr | grep -cE '(2[.]|db8::)9/') = 2 ]"));
+}
+
+TEST_F(Leases, GetAShorterLifetime_WhenTheToleranceFalls) {
+  LeasedAddresses addresses(*socket, folder, {});
+  addresses.follow(leased);
+  addresses.follow({.lease_end = process::time_since_boot() + std::chrono::seconds(3)});
+  EXPECT_FALSE(holds("ip addr | grep -qE 'valid_lft [0-9][0-9]sec'"));
+}
+
 /// IPsrcaddr makes such routes.
 TEST_F(Leases, KeepAndRestoreTheRoutes_ThatHaveThemAsTheirSource) {
   ASSERT_TRUE(
       holds("ip route replace 192.0.2.0/24 dev e0 proto kernel scope link src 192.0.2.9 && "
             "ip route add default via 192.0.2.254 src 192.0.2.9 mtu 1400"));
   LeasedAddresses first(*socket, folder, {});
-  first.follow(leased);
-  first.follow(leased);
+  const Board brief{.lease_end = process::time_since_boot() + std::chrono::seconds(3)};
+  first.follow(brief);
+  first.follow(brief);
   std::vector<std::string> notes;
   first.add_notes(notes);
   ASSERT_TRUE(

@@ -38,6 +38,23 @@ TEST_F(Guards, TakeAPeerWithoutADiskOffTheList_Unasked) {
   EXPECT_EQ(owners(), "current:db=b");
 }
 
+TEST_F(Guards, TakeTheirOwnFailedCopyOffTheList_BesideADeadGuard) {
+  a.is_running = false;
+  set_copies("db", kAhead, kBypassed);
+  set_copies("web", kAhead, kCatchingUp);
+  pass(3s);
+  EXPECT_EQ(owners(), "current:db=a,current:web=a");
+}
+
+TEST_F(Guards, DoNotListAPeer_ThatDrbdHasNotCompared) {
+  a.is_running = false;
+  set_copies("db", kUnknown, kBehind);
+  pass(1s);
+  set_copies("db", kAhead, kBypassed);
+  pass(5s);
+  EXPECT_EQ(owners(), "");
+}
+
 TEST_F(Guards, FailOverOneMirror_WhileAnotherCatchesUp) {
   set_copies("db", kAhead, kCatchingUp);
   pass(5s);

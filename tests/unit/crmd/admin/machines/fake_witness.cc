@@ -22,6 +22,16 @@ machines::JobResult fake_guard(const Process& process) {
       (!named.host.empty() && !world.hosts.at("node3").runs("systole-witness-" + named.id)))
     return exited(1);
   if (process.has("delete")) world.shared.erase("record " + named.id);
+  if (process.has("follow")) {
+    const std::string present = "record " + witness_settings_in(process.host).id;
+    if (!world.shared.contains(present)) return exited(1);
+    world.shared["record " + named.id] = "nobody";
+    for (const char* node : {"node1", "node2"}) {
+      Host& host = world.hosts.at(node);
+      EXPECT_EQ(witness_settings_in(host, process.argv.back()), named) << node << " cannot follow";
+      host.put(std::string(witness::kSettingsPath), to_text(named));
+    }
+  }
   if (!process.has("create")) return printed();
   for (const char* node : {"node1", "node2"}) {
     const model::WitnessReport report = guard_report(world, world.hosts.at(node));

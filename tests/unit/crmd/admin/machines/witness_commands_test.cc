@@ -90,9 +90,17 @@ TEST_F(WitnessCommands, TheSameCommandRepairsUnderANewId) {
   expect_replacement("within 60 days");
 }
 
+TEST_F(WitnessCommands, AWorkingRecordIsHandedOver) {
+  given(kAddWitness);
+  const Outcome replaced = given(kUseEtcd);
+  EXPECT_TRUE(replaced.says("Moving the record to the new witness."));
+  EXPECT_FALSE(replaced.says("Creating the record."));
+}
+
 TEST_F(WitnessCommands, ADeadWitnessCanBeReplaced) {
   given(kAddWitness);
   host("node3") = {};
+  world().shared.clear();
   EXPECT_TRUE(given(kUseEtcd).says("you have named another one"));
   expect_unchanged_by(kUseEtcd);
 }
