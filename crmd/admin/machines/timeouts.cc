@@ -1,6 +1,7 @@
 #include "crmd/admin/machines/timeouts.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
@@ -19,7 +20,8 @@ constexpr base::Milliseconds kShortestPing = 200ms;
 constexpr base::Milliseconds kShortestDeviceTimeout = 2s;
 constexpr base::Milliseconds kLongestDeviceTimeout = 120s;
 
-void write_link(ConfSection& totem, std::uint32_t link, const Timeouts& timeouts) {
+/// Adds the section if it is missing.
+ConfSection& link_section(ConfSection& totem, std::uint32_t link) {
   const std::string number = base::cat(link);
   const std::vector<ConfSection*> known = totem.sections("interface");
   const auto found = std::ranges::find_if(known, [&](const ConfSection* each) {
@@ -28,8 +30,35 @@ void write_link(ConfSection& totem, std::uint32_t link, const Timeouts& timeouts
   });
   ConfSection& section = found == known.end() ? totem.append_section("interface") : **found;
   if (found == known.end()) section.set("linknumber", number);
-  section.set("knet_ping_interval", base::cat(timeouts.ping_interval.count()));
-  section.set("knet_ping_timeout", base::cat(timeouts.ping_timeout.count()));
+  return section;
+}
+
+/// The link that knet uses when no other is left: the highest number of the lowest priority.
+/// There is none if the links carry the packets in turns.
+std::optional<std::uint32_t> last_link(ConfSection& totem, const corosync_conf::Node& node) {
+  if (totem.value("link_mode") == "rr" && node.links.size() > 1) return std::nullopt;
+  std::optional<std::uint32_t> last;
+  std::uint32_t lowest = 0;
+  for (const auto& [link, address] : node.links) {
+    const std::uint32_t priority =
+        base::parse_integer<std::uint32_t>(link_section(totem, link).value("knet_link_priority"))
+            .value_or(1);
+    if (last && priority > lowest) continue;
+    last = link;
+    lowest = priority;
+  }
+  return last;
+}
+
+void write_links(ConfSection& totem, const corosync_conf::Node& node, const Timeouts& timeouts) {
+  const std::optional<std::uint32_t> last = last_link(totem, node);
+  for (const auto& [link, address] : node.links) {
+    const base::Milliseconds timeout =
+        link == last ? timeouts.last_ping_timeout : timeouts.ping_timeout;
+    ConfSection& section = link_section(totem, link);
+    section.set("knet_ping_interval", base::cat(timeouts.ping_interval.count()));
+    section.set("knet_ping_timeout", base::cat(timeout.count()));
+  }
 }
 
 std::chrono::seconds watchdog_for(base::Milliseconds tolerance,
@@ -68,10 +97,7 @@ base::Result<void> set_totem_timeouts(ConfSection& totem, const corosync_conf::S
   totem.set("token", base::cat(timeouts.token.count()));
   totem.set("token_coefficient", "0");
   totem.set("consensus", base::cat(timeouts.consensus.count()));
-  if (cluster.transport != "knet") return {};
-  for (const auto& [link, address] : cluster.nodes.front().links) {
-    write_link(totem, link, timeouts);
-  }
+  if (cluster.transport == "knet") write_links(totem, cluster.nodes.front(), timeouts);
   return {};
 }
 
@@ -86,8 +112,11 @@ Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Sett
   // A link that knet has given up needs two more pings before it carries the token again. By
   // default that takes half a token timeout, so a pause of half the tolerance would be fatal.
   timeouts.ping_interval = std::max(timeouts.token / 15, kShortestPing);
-  const bool has_spare = !cluster.nodes.empty() && cluster.nodes.front().links.size() > 1;
-  timeouts.ping_timeout = has_spare ? std::max(timeouts.token / 2, 2 * kShortestPing) : tolerance;
+  timeouts.ping_timeout = std::max(timeouts.token / 2, 2 * kShortestPing);
+  // Even so, the link would be back too late after a silence of four fifths of the tolerance. The
+  // last link must therefore outlast that silence, and the gaps between the pings around it.
+  timeouts.last_ping_timeout =
+      std::max(tolerance, tolerance * 4 / 5 + 2 * timeouts.ping_interval + kShortestPing);
   timeouts.device = std::clamp(tolerance, kShortestDeviceTimeout, kLongestDeviceTimeout);
   timeouts.device_sync = 3 * timeouts.device;
   timeouts.watchdog =
@@ -128,12 +157,9 @@ base::Result<void> set_link_timeouts(ConfSection& conf, const corosync_conf::Set
   const auto cluster = corosync_conf::parse(conf.text());
   if (!cluster) return cluster.error();
   Timeouts timeouts = derive_timeouts(tolerance_of(running), *cluster);
-  const auto& links = cluster->nodes.front().links;
-  if (links.size() > 1) {
-    timeouts.ping_timeout =
-        std::min(timeouts.ping_timeout, std::max(running.token / 2, 2 * kShortestPing));
-  }
-  for (const auto& [link, address] : links) write_link(conf.section("totem"), link, timeouts);
+  timeouts.ping_timeout =
+      std::min(timeouts.ping_timeout, std::max(running.token / 2, 2 * kShortestPing));
+  write_links(conf.section("totem"), cluster->nodes.front(), timeouts);
   return {};
 }
 

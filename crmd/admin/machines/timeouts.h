@@ -16,10 +16,11 @@ struct Timeouts {
   base::Milliseconds token;
   base::Milliseconds consensus;
   base::Milliseconds ping_interval;
-  base::Milliseconds ping_timeout;
-  base::Milliseconds device;       ///< the quorum device's `timeout`
-  base::Milliseconds device_sync;  ///< and its `sync_timeout`
-  std::chrono::seconds watchdog;   ///< of sbd
+  base::Milliseconds ping_timeout;       ///< of a link that has a spare
+  base::Milliseconds last_ping_timeout;  ///< of the link that knet uses when no other is left
+  base::Milliseconds device;             ///< the quorum device's `timeout`
+  base::Milliseconds device_sync;        ///< and its `sync_timeout`
+  std::chrono::seconds watchdog;         ///< of sbd
   /// After this, a node that sbd fences has been reset: msgwait, or stonith-watchdog-timeout.
   std::chrono::seconds reset;
 };

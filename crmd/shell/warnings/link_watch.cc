@@ -8,6 +8,12 @@ namespace {
 
 /// A link needs two answered pings to come up, and its pings are not in step with the others'.
 constexpr std::uint64_t kPongsAfterReturn = 5;
+/// After a silence of all links, one of them can be a ping ahead of another.
+constexpr std::uint64_t kPongsAhead = 2;
+
+std::uint64_t excess(std::uint64_t count, std::uint64_t other) {
+  return count - std::min(count, other);
+}
 
 bool stayed_up(const cluster::LinkCounters& before, const cluster::LinkCounters& now) {
   return before.connected && now.connected && now.downs <= before.downs;
@@ -32,7 +38,7 @@ LinkWatch::Peer LinkWatch::advance(const Peer& before,
         known == before.links.end() ? Link() : known->second;
     if (!stayed_up(link.counters, counters)) continue;
     stayed_reachable = true;
-    new_pongs = std::max(new_pongs, counters.pongs - std::min(counters.pongs, link.counters.pongs));
+    new_pongs = std::max(new_pongs, excess(counters.pongs, link.counters.pongs));
   }
   if (!stayed_reachable && before.is_reached()) peer.cut_off_at = now;
   for (const cluster::LinkCounters& counters : links) {
@@ -43,11 +49,12 @@ LinkWatch::Peer LinkWatch::advance(const Peer& before,
     link.failed_alone = stayed_reachable && (failed || (still_out && link.failed_alone));
     // The first counters of a new link say nothing about how long it has been disconnected.
     const bool is_new = !before.links.contains(counters.link);
-    link.pongs_elsewhere = still_out && !is_new ? link.pongs_elsewhere + new_pongs : 0;
+    const std::uint64_t missed = excess(new_pongs, excess(counters.pongs, old.pongs));
+    link.pongs_elsewhere = still_out && !is_new ? link.pongs_elsewhere + missed : 0;
     if (counters.connected) {
       // A link that failed and came back between two readings is down for one of them.
-      link.verdict = link.failed_alone ? Verdict::kDown : Verdict::kUp;
-    } else if (link.pongs_elsewhere >= (link.failed_alone ? 1 : kPongsAfterReturn)) {
+      link.verdict = link.failed_alone && missed >= kPongsAhead ? Verdict::kDown : Verdict::kUp;
+    } else if (link.pongs_elsewhere >= (link.failed_alone ? kPongsAhead : kPongsAfterReturn)) {
       link.verdict = Verdict::kDown;
     }
   }

@@ -23,7 +23,8 @@ struct LinkState {
 ///
 /// The links of a node that dies or boots change one after the other, so "disconnected while
 /// another link is connected" is not enough. A link is down only when the peer has since answered
-/// a ping on another link. While no link reaches a peer, the verdicts stay as they were.
+/// more pings on another link. That also covers a pause, which ends only the links with a short
+/// timeout. While no link reaches a peer, the verdicts stay as they were.
 class LinkWatch {
  public:
   using Time = std::chrono::steady_clock::time_point;
@@ -44,7 +45,7 @@ class LinkWatch {
     LinkState::Verdict verdict = LinkState::Verdict::kUnknown;
     /// It failed while the peer stayed reachable. Otherwise it may just be slower to come up.
     bool failed_alone = false;
-    std::uint64_t pongs_elsewhere = 0;  ///< since it was found disconnected
+    std::uint64_t pongs_elsewhere = 0;  ///< beyond its own, since it was found disconnected
   };
   struct Peer {
     std::map<std::uint32_t, Link> links;

@@ -31,6 +31,31 @@ TEST(NewCluster, HasTimeoutsWithinCorosyncsLimits) {
   }
 }
 
+/// The knet_ping_timeout of each link.
+std::vector<std::string> ping_timeouts(machines::ConfSection& conf) {
+  std::vector<std::string> found;
+  for (const machines::ConfSection* link : conf.section("totem").sections("interface"))
+    found.emplace_back(link->value("knet_ping_timeout"));
+  return found;
+}
+
+TEST(NewCluster, KeepsItsOnlyLinkThroughAToleratedSilence) {
+  auto conf = cluster_command::make_conf({"", {"a=192.0.2.1", "b=192.0.2.2"}, "", 1s});
+  EXPECT_THAT(ping_timeouts(*conf), testing::ElementsAre("1400"));
+}
+
+TEST(NewCluster, GivesUpAllLinksEarly_ExceptTheOneThatKnetUsesLast) {
+  auto conf = cluster_command::make_conf(
+      {"", {"a=192.0.2.1,203.0.113.1", "b=192.0.2.2,203.0.113.2"}, "", 3s});
+  EXPECT_THAT(ping_timeouts(*conf), testing::ElementsAre("1000", "3000"));
+  conf->section("totem").sections("interface").back()->set("knet_link_priority", "5");
+  ASSERT_TRUE(machines::set_timeouts(*conf, 3s).ok());
+  EXPECT_THAT(ping_timeouts(*conf), testing::ElementsAre("3000", "1000"));
+  conf->section("totem").set("link_mode", "rr");
+  ASSERT_TRUE(machines::set_timeouts(*conf, 3s).ok());
+  EXPECT_THAT(ping_timeouts(*conf), testing::ElementsAre("1000", "1000"));
+}
+
 TEST(NewCluster, LetsTheIdleTokenRestEarly) {
   auto conf = cluster_command::make_conf({"", {"a=192.0.2.1", "b=192.0.2.2"}, "", 3s});
   EXPECT_EQ(conf->section("totem").value("seqno_unchanged_const"), "2");

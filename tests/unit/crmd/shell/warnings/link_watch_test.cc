@@ -42,6 +42,7 @@ TEST_F(TwoLinks, OneIsDown_OnceThePeerAnswersOnTheOther) {
   EXPECT_EQ(read(), "uu");
   EXPECT_TRUE(watch_.is_undecided());
   pong(1);
+  pong(1);
   EXPECT_EQ(read(), "du");
   EXPECT_FALSE(watch_.is_undecided());
   mend(0);
@@ -82,9 +83,35 @@ TEST_F(TwoLinks, OneIsDown_IfItDoesNotReturnWithThePeer) {
 
 TEST_F(TwoLinks, AFailureBetweenTwoReadings_IsReportedOnce) {
   cut(1);
+  pong(0);
+  pong(0);
   mend(1);
   EXPECT_EQ(read(), "ud");
   EXPECT_TRUE(watch_.is_undecided());
+  EXPECT_EQ(read(), "uu");
+}
+
+TEST_F(TwoLinks, NoneIsDown_WhenOnlyOneTimesOutInAPause) {
+  cut(0);
+  EXPECT_EQ(read(), "uu");
+  pong(1);
+  EXPECT_EQ(read(), "uu");
+  for (int pongs = 0; pongs < 3; ++pongs) {
+    pong(0);
+    pong(1);
+    EXPECT_EQ(read(), "uu");
+  }
+  mend(0);
+  EXPECT_EQ(read(), "uu");
+}
+
+TEST_F(TwoLinks, NoneIsDown_WhenThePauseLiesBetweenTwoReadings) {
+  cut(0);
+  for (int pongs = 0; pongs < 3; ++pongs) {
+    pong(0);
+    pong(1);
+  }
+  mend(0);
   EXPECT_EQ(read(), "uu");
 }
 
