@@ -36,7 +36,7 @@ class CreatedLab(labs.Lab):
 
     def __init__(self, systole, *words, **options):
         super().__init__(*words, **options)
-        self.created = labs.run(systole, "cluster", "create", "--dry-run",
+        self.created = labs.run(systole, "cluster", "create", "--dry-run", "--tolerate", "3s",
                                 *(f"{node.name}={node.address}" for node in self.nodes)).stdout
 
     def corosync_conf(self):

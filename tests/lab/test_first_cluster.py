@@ -19,7 +19,7 @@ TERMINAL = pathlib.Path(__file__).with_name("terminal.py")
 NAMES = {**recipe.NODE_ADDRESSES, "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100", "vec0": "eth0"}
 # The machines' disk has Systole's packages already.
 OWN_PACKAGES = (r"\./systole\*\.deb", "systole")
-# The tutorial's advice for virtual machines.
+# The default for virtual machines, whatever systemd takes user-mode Linux for.
 TOLERANCE = " --tolerate 10s"
 
 

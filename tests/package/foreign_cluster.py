@@ -91,9 +91,9 @@ def beside_sbd(lab: scenarios.Lab) -> None:
     """A node comes and goes without a change to the quorum device's timeouts, which a running sbd depends on."""
     with rack.new_rack(lab, 3, "sbd corosync-qdevice corosync-qnetd") as site:
         first = site.nodes[0]
-        # The machines are containers, which the real program would not count as virtual machines.
+        # One virtual machine is enough for the longer tolerance.
         site.nodes[1].run("ln -sf /bin/true /usr/bin/systemd-detect-virt")
-        expect_exit(first, f"{CREATE} --qdevice {rack.NETWORK}.1", 0, "systole cluster tune --tolerate 10s")
+        expect_exit(first, f"{CREATE} --qdevice {rack.NETWORK}.1", 0, "node2 is a virtual machine", "silent for 10.0 s")
         first.run("systole cluster stop --all")
         for machine in site.nodes[:2]:
             machine.run(f"sed -i -E '/token|consensus|knet_ping/d' {PATH} && systemctl enable sbd"

@@ -19,11 +19,20 @@ def new_machines(lab, count, packages, earlier=""):
     return booted(lab.copies(root, count))
 
 
+def deny_hypervisor(root):
+    """Makes a machine pass for a physical one. Otherwise the default tolerance would depend on the host of the tests."""
+    program = root.file("/usr/bin/systemd-detect-virt")
+    program.rename(program.with_suffix(".real"))
+    program.write_text('#!/bin/sh\n[ "$1" != --vm ] && exec /usr/bin/systemd-detect-virt.real "$@"\n')
+    program.chmod(0o755)
+
+
 @contextlib.contextmanager
 def booted(copies):
     """A running machine for each of these roots."""
     for copy in copies:
         copy.file("/usr/sbin/policy-rc.d").unlink()
+        deny_hypervisor(copy)
     made = [machines.Machine(copy, number) for number, copy in enumerate(copies, 1)]
     with contextlib.ExitStack() as stack:
         for machine in made:

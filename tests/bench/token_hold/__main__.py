@@ -53,7 +53,7 @@ def measure_loss(ring: Ring, percent: int, seconds: float) -> str:
 def measure(args: argparse.Namespace, number: int) -> str:
     """The figures for one of the settings."""
     with Ring(f"hold{os.getpid()}-{number}", args.stage.resolve(), count=args.nodes, manager="/srv/manager") as ring:
-        conf = labs.run(args.stage / "usr/sbin/systole", "cluster", "create", "--dry-run",
+        conf = labs.run(args.stage / "usr/sbin/systole", "cluster", "create", "--dry-run", "--tolerate", "3s",
                         *(f"{node.name}={node.address}" for node in ring.nodes)).stdout
         conf = re.sub(r".*seqno_unchanged_const.*\n", "", conf)
         conf = conf.replace("totem {", "totem {\nseqno_unchanged_const: " + args.settings[number].replace(",", "\n"))

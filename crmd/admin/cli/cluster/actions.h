@@ -9,8 +9,9 @@
 /// The actions of `systole cluster`. Each returns the exit code.
 namespace systole::crmd::cluster_command {
 
-inline constexpr cli::CommandOption kTolerate{
-    "tolerate", 0, "DURATION", "How long a node may be silent before\nit is fenced (default: 3s)"};
+inline constexpr cli::CommandOption kTolerate{"tolerate", 0, "DURATION",
+                                              "How long a node may be silent before\nit is fenced "
+                                              "(default: 3s, and 10s\non virtual machines)"};
 inline constexpr cli::CommandOption kName{"name", 0, "NAME", "The name of the cluster"};
 inline constexpr cli::CommandOption kQdevice{
     "qdevice", 0, "HOST", "Use corosync-qnetd on this host as the\nquorum device"};

@@ -40,7 +40,8 @@ constexpr std::array kActionRows = {
     ActionRow{"create", create, "tolerate name qdevice dry-run yes",
               "make a cluster of these machines", "NAME=ADDRESS[,ADDRESS]...",
               "A second address of each node gives Corosync a second link. --dry-run prints\n"
-              "corosync.conf, and touches no machine.\n"
+              "corosync.conf, and touches no machine. It chooses the tolerance as if the\n"
+              "nodes were of the same kind as this machine.\n"
               "\n"
               "Examples:\n"
               "  Make a cluster of two nodes:\n"

@@ -13,6 +13,7 @@
 #include "lib/corosync_conf/parse.h"
 
 #include "crmd/admin/machines/corosync_key.h"
+#include "lib/process/child.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::cluster_command {
@@ -21,12 +22,26 @@ namespace {
 /// Snapshots and live migrations pause a virtual machine for seconds.
 constexpr std::chrono::seconds kToleranceOfGuests{10};
 
+/// For --dry-run, which touches no other machine.
+bool runs_on_guest() {
+  const auto outcome = process::run({.argv = {"/usr/bin/systemd-detect-virt", "--vm", "--quiet"}},
+                                    {.timeout = std::chrono::seconds(10)});
+  return outcome && outcome->end == process::End::kExited && outcome->code == 0;
+}
+
+std::string choice_for_guest(std::string_view name) {
+  return base::cat(name, " is a virtual machine, which a snapshot or a migration can pause, so ",
+                   "the tolerance is ", kToleranceOfGuests.count(),
+                   " s. To choose another, use --tolerate.");
+}
+
 /// One run of `cluster create`.
 class Creation {
  public:
   Creation(const Invocation& invocation, std::string text, corosync_conf::Settings settings)
       : runner_(invocation.runner),
         connector_(invocation.call),
+        chooses_tolerance_(!invocation.call.has(kTolerate)),
         text_(std::move(text)),
         settings_(std::move(settings)) {}
 
@@ -40,6 +55,7 @@ class Creation {
       sessions_.push_back(*std::move(session));
     }
     if (auto adapted = adapt_to_processors(); !adapted) return adapted.error();
+    if (auto adapted = adapt_to_guests(); !adapted) return adapted.error();
     if (auto adopted = adopt_present_conf(); !adopted) return adopted.error();
     for (machines::NewNode& machine : machines_) {
       const auto state = machines::inspect(*machine.session, text_, settings_);
@@ -77,13 +93,29 @@ class Creation {
 
   base::Milliseconds tolerance() const { return machines::tolerance_of(settings_); }
 
-  bool has_virtual_machine() const {
-    return std::ranges::any_of(machines_, [](const machines::NewNode& machine) {
-      return machine.session->run({{"systemd-detect-virt", "--vm", "--quiet"}}).ok();
-    });
+  /// The name of a virtual machine for which the command has chosen the tolerance, or nothing.
+  std::string_view guest() const {
+    return tolerance() == kToleranceOfGuests ? guest_ : std::string_view();
   }
 
  private:
+  base::Result<void> adapt_to_guests() {
+    if (!chooses_tolerance_) return {};
+    const auto found = std::ranges::find_if(sessions_, [](const auto& session) {
+      return session->run({{"systemd-detect-virt", "--vm", "--quiet"}}).ok();
+    });
+    if (found == sessions_.end()) return {};
+    guest_ = (*found)->name();
+    auto conf = machines::ConfSection::read(text_);
+    if (!conf) return conf.error();
+    if (auto set = machines::set_timeouts(*conf, kToleranceOfGuests); !set) return set;
+    text_ = conf->text();
+    auto settings = corosync_conf::parse(text_);
+    if (!settings) return settings.error();
+    settings_ = *std::move(settings);
+    return {};
+  }
+
   /// While Corosync forms a membership, any request of a client makes its main thread spin. At
   /// real-time priority on a single processor, that starves the threads that it is waiting for.
   base::Result<void> adapt_to_processors() {
@@ -142,6 +174,8 @@ class Creation {
 
   machines::Runner& runner_;
   machines::Connector connector_;
+  bool chooses_tolerance_;
+  std::string guest_;  ///< the virtual machine for which it has chosen kToleranceOfGuests
   std::string text_;
   corosync_conf::Settings settings_;
   std::vector<std::unique_ptr<machines::Machine>> sessions_;
@@ -153,14 +187,17 @@ class Creation {
 
 base::Result<int> create(const Invocation& invocation) {
   cli::Call& call = invocation.call;
-  const auto tolerance = call.duration(kTolerate, machines::kUsualTolerance,
-                                       machines::kLeastTolerance, machines::kMostTolerance);
+  const bool plans_for_guest = call.has(change::kDryRun) && !call.has(kTolerate) && runs_on_guest();
+  const auto tolerance =
+      call.duration(kTolerate, plans_for_guest ? kToleranceOfGuests : machines::kUsualTolerance,
+                    machines::kLeastTolerance, machines::kMostTolerance);
   if (!tolerance) return tolerance.error();
   if (call.value(kQdevice) == "") return {base::Errc::kUsage, "the host of --qdevice is empty"};
   const auto conf = make_conf({call.value(kName).value_or(""), invocation.words,
                                call.value(kQdevice).value_or(""), *tolerance});
   const auto settings = conf ? corosync_conf::parse(conf->text()) : conf.error();
   if (!settings) return settings.error();
+  if (plans_for_guest) call.warn(choice_for_guest("This"));
   if (call.has(change::kDryRun)) return invocation.runner.show_conf(conf->text());
   Creation creation(invocation, conf->text(), *settings);
   const auto objections = creation.check();
@@ -174,12 +211,7 @@ base::Result<int> create(const Invocation& invocation) {
   if (call.has(kTolerate) && *tolerance != creation.tolerance()) {
     runner.say("An existing cluster keeps its timeouts. To change them, use systole cluster tune.");
   }
-  if (creation.tolerance() < kToleranceOfGuests && creation.has_virtual_machine()) {
-    runner.say(
-        base::cat("A snapshot or a migration can pause a virtual machine for longer. To "
-                  "allow for that, run: systole cluster tune --tolerate ",
-                  kToleranceOfGuests.count(), "s"));
-  }
+  if (!creation.guest().empty()) runner.say(choice_for_guest(creation.guest()));
   runner.say("Services start only when the cluster can fence; see systole fence --help.");
   runner.say(base::cat(facts::kFencingChoices, "."));
   return runner.finish();

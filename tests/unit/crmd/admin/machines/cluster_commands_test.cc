@@ -46,6 +46,26 @@ TEST_F(ClusterCommands, CreateAvoidsRealTimePriority_ANodeHasOneProcessor) {
   expect_unchanged_by(kCreate);
 }
 
+TEST_F(ClusterCommands, CreateChoosesTenSeconds_ANodeIsAVirtualMachine) {
+  host("node2").memory["virtual machine"] = "yes";
+  const Outcome outcome = given(kCreate);
+  EXPECT_TRUE(outcome.says("node2 is a virtual machine")) << outcome.out;
+  EXPECT_TRUE(outcome.says("To choose another, use --tolerate.")) << outcome.out;
+  for (const char* node : {"node1", "node2"})
+    EXPECT_NE(host(node).text("/etc/corosync/corosync.conf").find("token: 6667"),
+              std::string::npos);
+  expect_unchanged_by(kCreate);
+}
+
+TEST_F(ClusterCommands, CreateKeepsAGivenTolerance_ANodeIsAVirtualMachine) {
+  host("node2").memory["virtual machine"] = "yes";
+  EXPECT_FALSE(given(cat(kCreate, " --tolerate 3s")).says("is a virtual machine"));
+  EXPECT_NE(host("node1").text("/etc/corosync/corosync.conf").find("token: 2000"),
+            std::string::npos);
+  expect_unchanged_by(kCreate);
+  EXPECT_FALSE(given(kCreate).says("is a virtual machine"));
+}
+
 TEST_F(ClusterCommands, CreateAndTuneWithAQuorumDevice) {
   expect_survives_faults(cat(kCreate, " --qdevice node3"));
   expect_survives_faults("cluster tune --tolerate 8s --yes");

@@ -200,7 +200,10 @@ Programs all_programs() {
                            "dpkg-query", "date"}) {
     all[name] = [](const Process&) { return printed(); };
   }
-  for (const char* name : {"systemd-detect-virt", "blkid", "mountpoint"})
+  all["systemd-detect-virt"] = [](const Process& process) {
+    return process.host.memory.contains("virtual machine") ? printed() : exited(1);
+  };
+  for (const char* name : {"blkid", "mountpoint"})
     all[name] = [](const Process&) { return exited(2); };
   all.merge(cluster_programs());
   all.merge(storage_programs());
