@@ -59,6 +59,40 @@ bool predates_promoted_role(std::string_view schema) {
   return model::compare_versions(schema.substr(kPrefix.size()), "3.7") < 0;
 }
 
+/// The nodes that an event shows to be members.
+std::vector<std::string> members_in(const history::Event& event) {
+  if (const auto* call = event.as<history::RollCall>()) return call->members;
+  const auto* change = event.as<history::NodeChange>();
+  if (change == nullptr || change->kind != history::NodeChange::Kind::kJoined) return {};
+  return {change->node};
+}
+
+std::optional<ForgivenLoss> find_longest_forgiven_loss(const std::vector<history::Event>& events) {
+  // The witness of release 0.6 waited for 7 s, and a node needs a while to join. A longer absence
+  // without a fencing had another reason, such as a switch that cut off the witness too.
+  constexpr std::chrono::seconds kLongestAbsence{10};
+  std::optional<ForgivenLoss> longest;
+  std::map<std::string, const history::Event*> losses;
+  for (const history::Event& event : events) {
+    const auto* fencing = event.as<history::Fencing>();
+    if (fencing != nullptr && fencing->succeeded) losses.clear();
+    const auto* change = event.as<history::NodeChange>();
+    // The loss of a remote node has no members, and no witness decides on it.
+    if (change != nullptr && change->kind == history::NodeChange::Kind::kLost &&
+        !change->members.empty())
+      losses[change->node] = &event;
+    for (const std::string& node : members_in(event)) {
+      const auto loss = losses.extract(node);
+      if (loss.empty() || event.time - loss.mapped()->time > kLongestAbsence) continue;
+      const history::Time began =
+          loss.mapped()->time - loss.mapped()->as<history::NodeChange>()->detection;
+      if (!longest || event.time - began > longest->silence)
+        longest = ForgivenLoss{node, began, event.time - began};
+    }
+  }
+  return longest;
+}
+
 }  // namespace
 
 ocf::AgentName agent_name(const policy::Resource& resource) {
@@ -112,6 +146,7 @@ Facts read_facts(const model::Snapshot& snapshot, xml::Element cib) {
 }
 
 void add_history(const std::vector<history::Event>& events, Facts& facts) {
+  facts.longest_forgiven_loss = find_longest_forgiven_loss(events);
   std::map<std::string, history::Time> lost;
   for (const history::Event& event : events) {
     if (const auto* action = event.as<history::Action>(); action != nullptr && !action->failed) {

@@ -35,6 +35,13 @@ struct Silences {
   std::optional<facts::SurvivedSilence> longest{};
 };
 
+/// A node that Corosync had lost, and that was back a few seconds later without being fenced.
+struct ForgivenLoss {
+  std::string node;
+  history::Time time;      ///< at which the silence began
+  Milliseconds silence{};  ///< at most, because it includes the time to join again
+};
+
 /// The resource, the operation and its interval in milliseconds.
 using OperationKey = std::tuple<std::string, std::string, std::int64_t>;
 
@@ -58,6 +65,7 @@ struct Facts {
   /// From the loss of a node until it was fenced, the last time that this happened, by node name.
   std::map<std::string, Milliseconds> fencing_times;
   Silences silences;
+  std::optional<ForgivenLoss> longest_forgiven_loss;
 
   // From the machine, or from files on the command line.
   std::optional<corosync_conf::Settings> corosync;

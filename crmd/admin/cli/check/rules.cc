@@ -65,6 +65,7 @@ constexpr Rule kRules[] = {
     {"single-link", Severity::kWarning, find_single_link, false},
     {"consensus-short", Severity::kWarning, find_short_consensus, false},
     {"qdevice-odd-nodes", Severity::kWarning, find_qdevice_with_odd_nodes, false},
+    {"silence-above-tolerance", Severity::kWarning, find_silence_above_tolerance, false},
     {"near-miss", Severity::kWarning, find_near_miss, false},
     {"no-stickiness", Severity::kWarning, find_missing_stickiness, true},
     {"watchdog-timeout-short", Severity::kWarning, find_short_watchdog_timeout, false},

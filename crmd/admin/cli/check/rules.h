@@ -99,6 +99,7 @@ Findings find_missing_parameters(const Facts& facts);
 Findings find_misspelled_meta(const Facts& facts);
 // stability_rules.cc
 Findings find_near_miss(const Facts& facts);
+Findings find_silence_above_tolerance(const Facts& facts);
 Findings find_missing_stickiness(const Facts& facts);
 // standby_rules.cc
 Findings find_missing_agents(const Facts& facts);

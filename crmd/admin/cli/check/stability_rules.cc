@@ -4,6 +4,8 @@
 
 #include "crmd/admin/cli/check/fixes.h"
 #include "crmd/admin/cli/check/rules.h"
+#include "crmd/admin/machines/timeouts.h"
+#include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
 #include "policy/status/queries.h"
@@ -70,6 +72,28 @@ Findings find_near_miss(const Facts& facts) {
                                : "Look for interruptions of the network and pauses of other nodes",
                         " at that time. If they cannot be avoided, tolerate a longer silence."),
        .commands = {"systole cluster tune --tolerate DURATION"}}};
+}
+
+Findings find_silence_above_tolerance(const Facts& facts) {
+  if (!facts.longest_forgiven_loss || !facts.corosync || !facts.fencing.has_witness()) return {};
+  const ForgivenLoss& loss = *facts.longest_forgiven_loss;
+  const Milliseconds tolerance = machines::tolerance_of(*facts.corosync);
+  if (loss.silence <= tolerance) return {};
+  // Only four fifths of the tolerance are safe.
+  const auto enough = std::min<Milliseconds>(
+      std::chrono::ceil<std::chrono::seconds>(loss.silence * 5 / 4), machines::kMostTolerance);
+  return {
+      {.subject = "",
+       .problem =
+           base::cat("On ", text::local_date(loss.time), " at ", text::local_clock(loss.time), ", ",
+                     loss.node, " was silent for up to ", text::duration_text(loss.silence),
+                     ", and returned without being fenced."),
+       .consequence = base::cat("A silence of more than ", text::duration_text(tolerance),
+                                " now causes a failover and a reset, unless both nodes lose "
+                                "the witness too."),
+       .fix = "Look for pauses of the nodes and interruptions of the network at that time. If "
+              "they cannot be avoided, tolerate a longer silence.",
+       .commands = {base::cat("systole cluster tune --tolerate ", base::cib_duration(enough))}}};
 }
 
 Findings find_missing_stickiness(const Facts& facts) {

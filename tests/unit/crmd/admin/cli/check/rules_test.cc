@@ -105,6 +105,55 @@ TEST_F(Rules, NearMiss_FromHalfOfThePresentLimit) {
   EXPECT_EQ(found(), "near-miss");
 }
 
+class SilenceAboveTolerance : public Rules {
+ protected:
+  using Change = history::NodeChange;
+
+  SilenceAboveTolerance() {
+    properties = "fence-witness=https://192.0.2.30";
+    corosync.token = 2s;
+    corosync.consensus = 1s;
+    record(100s,
+           Change{.kind = Change::Kind::kLost, .node = "a", .detection = 3s, .members = {"b"}});
+  }
+
+  /// The command of the finding, or nothing.
+  std::string advice() const {
+    const Findings findings = with_facts(find_silence_above_tolerance);
+    return findings.empty() ? "" : findings.front().commands.front();
+  }
+};
+
+TEST_F(SilenceAboveTolerance, IsFound_UntilTheToleranceCoversIt) {
+  record(104s, Change{.kind = Change::Kind::kJoined, .node = "a"});
+  EXPECT_EQ(advice(), "systole cluster tune --tolerate 9s");
+  corosync.token = 8s;
+  EXPECT_EQ(advice(), "");
+}
+
+TEST_F(SilenceAboveTolerance, IsFound_IfOnlyARollCallShowsTheReturn) {
+  record(101s, history::RollCall{true, {"b"}});
+  record(104s, history::RollCall{true, {"a", "b"}});
+  EXPECT_EQ(advice(), "systole cluster tune --tolerate 9s");
+}
+
+TEST_F(SilenceAboveTolerance, IsNotFound_WithoutAWitness) {
+  record(104s, Change{.kind = Change::Kind::kJoined, .node = "a"});
+  properties.clear();
+  EXPECT_EQ(advice(), "");
+}
+
+TEST_F(SilenceAboveTolerance, IsNotFound_IfEitherNodeWasFenced) {
+  record(101s, history::Fencing{"b", "reboot", "a", "a", "c", true});
+  record(104s, Change{.kind = Change::Kind::kJoined, .node = "a"});
+  EXPECT_EQ(advice(), "");
+}
+
+TEST_F(SilenceAboveTolerance, IsNotFound_AfterALongOutage) {
+  record(160s, Change{.kind = Change::Kind::kJoined, .node = "a"});
+  EXPECT_EQ(advice(), "");
+}
+
 TEST_F(Rules, NoStickiness_OnlyForServicesThatCanBeBalanced) {
   sticky = false;
   EXPECT_EQ(found(), "");
