@@ -13,6 +13,8 @@ from tests.soak.year.tasks import TASKS
 
 # After these, the status asks the person for a choice: which copy is right, or where the new witness is.
 NEED_A_CHOICE = ("mirror-copies-differ", "mirror-witness-wiped")
+# These rows are no faults. A year has the same commands as tasks.
+PLANNED = ("mirror-move", "mirror-drain")
 # These need no shell on their victims, so they can hit a machine that is being rebooted.
 OVERLAPPING = ("mirror-power-off", "mirror-pulled-plug", "mirror-standby-plug", "mirror-split", "mirror-witness-lost")
 # Enough for the longest wait of a mirror.
@@ -46,7 +48,7 @@ class Event:
 
 def fault_names(device: str) -> list[str]:
     """The rows that a year can have."""
-    return [name for name in rows.GROUPS["mirror"] if rows.fits(name, device) and name not in NEED_A_CHOICE]
+    return [name for name in rows.GROUPS["mirror"] if rows.fits(name, device) and name not in NEED_A_CHOICE + PLANNED]
 
 
 def named(name: str, device: str, dice: random.Random) -> Event:

@@ -24,7 +24,8 @@ RECONNECTION = TOLERANCE + 20
 # mirror.md, "Disks and space": a stall is noticed after 10 s.
 STALLED_STANDBY, STALLED_PRIMARY = 20, 10 + 40
 # witness.md, "What happens".
-TAKEOVER, LONE_BOOT = TOLERANCE + 7, 60
+# A node that still reaches the witness also gets its head start, and then the rest of its lease and the margin.
+TAKEOVER, LONE_BOOT = 2 * TOLERANCE + TOLERANCE / 6, 60
 # recovery.md: the longest pause between two attempts to start.
 RETRY = 60
 # The interval that ocf:systole:filesystem suggests for its monitor.
@@ -73,24 +74,25 @@ def either(promise: Promise) -> Row:
     return Row(promise, promise)
 
 
-def fenced_after(turn: float) -> Row:
+def fenced_after(turn: float, is_dead: bool = False) -> Row:
     """A row in which the nodes lose each other for good, and the fence devices work."""
-    return Row(Promise(TOLERANCE + turn + FENCING, (NODE_LOST, FENCED)), TAKEN_OVER)
+    return Row(Promise(TOLERANCE + turn + FENCING, (NODE_LOST, FENCED)), FOUND_DEAD if is_dead else TAKEN_OVER)
 
 
 WRITES_WAIT, STALLED, NO_WITNESS = "mirror-writes-wait", "mirror-stalled", "witness-trouble"
 TAKEN_OVER = Promise(TAKEOVER, (NODE_LOST, FENCED))
+FOUND_DEAD = Promise(TOLERANCE, TAKEN_OVER.alerts)
 GOES_ON = Promise(RECONNECTION, needs_end=True)
 # After the waiting time, the mirror of the fenced node does not fail over, so that node must boot.
 LONG_SPLIT = Row(Promise(FENCING + BOOT + RECONNECTION, (NODE_LOST, WRITES_WAIT), needs_end=True), TAKEN_OVER)
 
 ROWS = {
-    "power-off": fenced_after(0),
-    "hang": fenced_after(LATE_TURN),
+    "power-off": fenced_after(0, is_dead=True),
+    "hang": fenced_after(LATE_TURN, is_dead=True),
     "serving-cable": fenced_after(LATE_TURN),
     "idle-cable": fenced_after(LATE_TURN),
     "split": fenced_after(SPLIT_TURN),
-    "pulled-plug": Row(Promise(TOLERANCE + UNFENCED_STANDBY, (NODE_LOST,), Person.RESCUE), TAKEN_OVER),
+    "pulled-plug": Row(Promise(TOLERANCE + UNFENCED_STANDBY, (NODE_LOST,), Person.RESCUE), FOUND_DEAD),
     "standby-plug": Row(Promise(TOLERANCE + UNFENCED_STANDBY, (NODE_LOST, WRITES_WAIT), Person.RESCUE_VICTIMS_SERVICES),
                         TAKEN_OVER),
     "one-returns": Row(Promise(BOOT, person=Person.RESCUE, needs_end=True), Promise(BOOT + LONE_BOOT + TAKEOVER, needs_end=True)),

@@ -146,14 +146,14 @@ class Availability(unittest.TestCase):
 
     def test_the_limit_depends_on_the_fencing(self) -> None:
         failover = {"starts": {"db": 1, "mail": 0}}
-        self.assertEqual(judge("mirror-hang", outage((0, 73)), "witness", **failover), "")
-        self.assertEqual(judge("mirror-hang", outage((0, 74)), "witness", **failover),
-                         "db was down for 74 s, and its limit is 73 s")
+        self.assertEqual(judge("mirror-hang", outage((0, 66)), "witness", **failover), "")
+        self.assertEqual(judge("mirror-hang", outage((0, 67)), "witness", **failover),
+                         "db was down for 67 s, and its limit is 66 s")
         self.assertEqual(judge("mirror-hang", outage((0, 74)), "ipmi", **failover), "")
 
     def test_a_service_that_stays_gets_no_time_for_a_restart(self) -> None:
-        self.assertEqual(judge("mirror-hang", outage((0, 29), service="mail"), "witness"),
-                         "mail was down for 29 s, and its limit is 28 s")
+        self.assertEqual(judge("mirror-hang", outage((0, 22), service="mail"), "witness"),
+                         "mail was down for 22 s, and its limit is 21 s")
 
     def test_outages_add_up(self) -> None:
         self.assertEqual(judge("mirror-standby-stalls", outage((0, 20), (100, 110))), "")
