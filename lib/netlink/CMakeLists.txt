@@ -12,4 +12,7 @@ systole_library(lib_netlink
   DEPS lib_base
   SYSTEM PkgConfig::MNL
 )
+
+# The kernel's tables of TCP connections.
+systole_library(lib_netlink_tcp SOURCES conntrack.cc tcp_sockets.cc DEPS lib_netlink)
 add_subdirectory(ipvs)

@@ -86,36 +86,53 @@ Result<void> verdict_of(const nlmsghdr& message) {
   return error;
 }
 
-struct Answer {
-  std::vector<Reply> replies;
-  bool inconsistent = false;
-};
-
-Result<Answer> exchange(mnl_socket* socket, const Request& request, uint32_t sequence,
-                        std::size_t most_replies) {
+/// Calls `visit` for each reply, and gives up after more than `most_replies`. Returns whether the
+/// replies are consistent.
+Result<bool> exchange(mnl_socket* socket, const Request& request, uint32_t sequence,
+                      std::size_t most_replies, const std::function<void(const Reply&)>& visit) {
   std::vector<uint8_t> bytes(request.bytes().begin(), request.bytes().end());
   auto* header = reinterpret_cast<nlmsghdr*>(bytes.data());
   header->nlmsg_flags |= NLM_F_REQUEST | NLM_F_ACK;
   header->nlmsg_seq = sequence;
   if (mnl_socket_sendto(socket, bytes.data(), bytes.size()) < 0) return error_of(errno);
 
-  Answer answer;
+  bool consistent = true;
+  std::size_t count = 0;
+  Reply reply;  // One buffer serves for all replies.
   std::optional<Result<void>> verdict;
   while (!verdict) {
     const int number = receive_datagram(socket, [&](const nlmsghdr& message) {
       if (message.nlmsg_seq != sequence) return;
-      if ((message.nlmsg_flags & NLM_F_DUMP_INTR) != 0) answer.inconsistent = true;
+      if ((message.nlmsg_flags & NLM_F_DUMP_INTR) != 0) consistent = false;
       if (message.nlmsg_type == NLMSG_ERROR || message.nlmsg_type == NLMSG_DONE) {
         verdict = verdict_of(message);
       } else if (message.nlmsg_type >= NLMSG_MIN_TYPE) {
-        answer.replies.push_back(reply_of(message));
+        const auto* payload = static_cast<const uint8_t*>(mnl_nlmsg_get_payload(&message));
+        reply.type = message.nlmsg_type;
+        reply.payload.assign(payload, payload + mnl_nlmsg_get_payload_len(&message));
+        visit(reply);
+        ++count;
       }
     });
     if (number != 0 && number != EINTR) return error_of(number);
-    if (answer.replies.size() > most_replies) return {Errc::kTooLarge, "the table is too large"};
+    if (count > most_replies) return {Errc::kTooLarge, "the table is too large"};
   }
   if (!*verdict) return verdict->error();
-  return answer;
+  return consistent;
+}
+
+int bus_of(Protocol protocol) {
+  switch (protocol) {
+    case Protocol::kRoute:
+      return NETLINK_ROUTE;
+    case Protocol::kGeneric:
+      return NETLINK_GENERIC;
+    case Protocol::kSocketDiagnostics:
+      return NETLINK_SOCK_DIAG;
+    case Protocol::kNetfilter:
+      return NETLINK_NETFILTER;
+  }
+  return NETLINK_ROUTE;
 }
 
 }  // namespace
@@ -125,8 +142,7 @@ void Socket::Close::operator()(mnl_socket* socket) const {
 }
 
 Result<Socket> Socket::create(Protocol protocol, int flags) {
-  const int bus = protocol == Protocol::kRoute ? NETLINK_ROUTE : NETLINK_GENERIC;
-  Socket socket(mnl_socket_open2(bus, SOCK_CLOEXEC | flags));
+  Socket socket(mnl_socket_open2(bus_of(protocol), SOCK_CLOEXEC | flags));
   if (!socket.socket_ || mnl_socket_bind(socket.socket_.get(), 0, MNL_SOCKET_AUTOPID) < 0) {
     return failed_to("open a netlink socket", error_of(errno));
   }
@@ -158,11 +174,20 @@ Result<Socket> Socket::subscribe(Protocol protocol, std::span<const unsigned> gr
 
 Result<std::vector<Reply>> Socket::query(const Request& request) {
   for (int attempt = 0; attempt < kDumpAttempts; ++attempt) {
-    Result<Answer> answer = exchange(socket_.get(), request, ++sequence_, most_replies_);
-    if (!answer) return answer.error();
-    if (!answer->inconsistent) return std::move(answer->replies);
+    std::vector<Reply> replies;
+    const Result<bool> consistent = exchange(socket_.get(), request, ++sequence_, most_replies_,
+                                             [&](const Reply& reply) { replies.push_back(reply); });
+    if (!consistent) return consistent.error();
+    if (*consistent) return replies;
   }
   return {Errc::kBusy, "the kernel's table changed during every attempt to read it"};
+}
+
+Result<void> Socket::for_each(const Request& request,
+                              const std::function<void(const Reply&)>& visit) {
+  const Result<bool> done = exchange(socket_.get(), request, ++sequence_, most_replies_, visit);
+  if (!done) return done.error();
+  return {};
 }
 
 Result<void> Socket::execute(const Request& request) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string_view>
@@ -13,7 +14,7 @@ struct mnl_socket;
 
 namespace systole::netlink {
 
-enum class Protocol { kRoute, kGeneric };
+enum class Protocol { kRoute, kGeneric, kSocketDiagnostics, kNetfilter };
 
 /// What a subscribed socket has received since the last read.
 struct Notifications {
@@ -43,7 +44,11 @@ class Socket {
   /// Sends the request and returns all replies once the kernel has acknowledged it. A dump
   /// (NLM_F_DUMP) that the kernel marks as inconsistent is repeated.
   base::Result<std::vector<Reply>> query(const Request& request);
-  /// The same for a request whose only answer is the acknowledgement.
+  /// Calls `visit` for each reply of a dump and keeps none, so the table may have any size. It
+  /// does not repeat the dump: an entry that comes or goes meanwhile may be missing.
+  base::Result<void> for_each(const Request& request,
+                              const std::function<void(const Reply&)>& visit);
+  /// Like query(), for a request whose only answer is the acknowledgement.
   base::Result<void> execute(const Request& request);
 
   /// The number of a generic netlink family, such as "IPVS". The kernel loads its module if it can.
