@@ -10,7 +10,7 @@
 
 namespace systole::supervisor {
 
-/// A daemon that only reports.
+/// A daemon that the cluster can do without.
 struct Helper {
   std::string_view name;  ///< its program is systole-NAME
   Child model;            ///< it has the user and the environment of this child
@@ -19,6 +19,8 @@ struct Helper {
 inline constexpr Helper kRecorder{"recorder", Child::kController, "this node records no history"};
 inline constexpr Helper kObserver{"observer", Child::kExecutor,
                                   "the readiness of standbys is unknown"};
+inline constexpr Helper kTickler{"tickler", Child::kExecutor,
+                                 "waiting clients are not told of a failover"};
 
 /// Keeps a helper running. It is not one of the core's children, because the cluster must not
 /// depend on it: it is never waited for or checked, and its failures never count against the node.

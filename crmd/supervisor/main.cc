@@ -201,6 +201,7 @@ ExitCode supervise(bool standby) {
   if (daemon::records_history())
     recorder.emplace(loop, kRecorder, ChildOptions{.folder = daemon_folder()});
   HelperKeeper observer(loop, kObserver, {.folder = daemon_folder()});
+  HelperKeeper tickler(loop, kTickler, {.folder = daemon_folder()});
   loop.run();
   return static_cast<ExitCode>(shell.exit_code().value_or(0));
 }

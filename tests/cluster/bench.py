@@ -18,7 +18,8 @@ import time
 from tests.cluster import demo
 from tests.harness import lab as labs
 
-PROGRAMS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-fenced", "pacemakerd", "systole-recorder", "systole-observer")
+PROGRAMS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-fenced", "pacemakerd", "systole-recorder", "systole-observer",
+            "systole-tickler")
 
 
 class Sampler(threading.Thread):

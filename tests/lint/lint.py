@@ -69,6 +69,8 @@ LAYERS = {
     "crmd/observer/core": ["lib/base", "lib/model"],
     "crmd/observer": ["lib", "agents/native/mirror/control/resource_text.h", "crmd/admin/machines/unit.h",
                       "fencing/shell/standing.h"],
+    "crmd/tickler/core": ["lib/base"],
+    "crmd/tickler": ["lib"],
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction"],
     "agents/command": ["lib", "agents/native/common"],
     "agents/guard": ["lib", "agents/native", "fencing/witness"],
@@ -98,7 +100,7 @@ RESTRICTED = {
 }
 
 CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core",
-         "agents/native/mirror/core", "fencing/witness/core", "crmd/observer/core")
+         "agents/native/mirror/core", "fencing/witness/core", "crmd/observer/core", "crmd/tickler/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.
