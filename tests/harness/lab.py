@@ -343,7 +343,8 @@ class Lab:
         (self.directory / "power").mkdir(parents=True)
         run("ip", "netns", "add", self.switch)
         run("ip", "-n", self.switch, "link", "set", "lo", "up")
-        run("ip", "-n", self.switch, "link", "add", "br0", "type", "bridge", "mcast_snooping", "0")
+        # Otherwise the bridge has the address of a port, and changes it when that node is switched off.
+        run("ip", "-n", self.switch, "link", "add", "br0", "address", "02:00:00:00:ff:fe", "type", "bridge", "mcast_snooping", "0")
         run("ip", "-n", self.switch, "addr", "add", f"{self.subnet}.254/24", "dev", "br0")
         run("ip", "-n", self.switch, "link", "set", "br0", "up")
         self.save()

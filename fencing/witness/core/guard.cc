@@ -361,7 +361,7 @@ void Guard::update_own_entry(Record& next, bool is_written) const {
   // Reads with the old entry go on until this write takes effect, so its term must not shrink.
   if (before.relies) {
     entry.term = std::max(before.term, lease_.term());
-  } else if (is_written || entry != before) {
+  } else if (is_written || entry != before || hears_peer()) {
     entry.term = lease_.term();
   }
 }
