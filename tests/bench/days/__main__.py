@@ -46,6 +46,11 @@ def tolerances(text: str) -> list[float]:
     return list(dict.fromkeys(seconds))
 
 
+def time_text(seconds: float) -> str:
+    """A time as the commands of Systole take it."""
+    return f"{seconds * 1000:.0f}ms" if seconds % 1 else f"{seconds:.0f}s"
+
+
 def listing() -> str:
     """The rows and their groups, for --help."""
     lines = ["rows:"]
@@ -195,9 +200,8 @@ def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
         parts.append(runner.run_days(work, args.package_files, plan, args.jobs, args.results))
     if mirrored := [day.tolerating(args.tolerate[0]) for day in days if day.row.mirrors]:
         made = mirror_site.make_image(work, None if args.stage else args.packages)
-        seconds = mirrored[0].tolerance
-        tolerate = f"{seconds * 1000:.0f}ms" if seconds % 1 else f"{seconds:.0f}s"
-        options = mirror_runner.Options(work, made, args.stage, tolerate, args.results, args.device, args.disks)
+        options = mirror_runner.Options(work, made, args.stage, time_text(mirrored[0].tolerance), args.results, args.device,
+                                        args.disks)
         for each in mirror_runner.comparison(options, args.baseline) if args.baseline else [options]:
             if missing := [day for day in mirrored if (each.product, day.label) not in known]:
                 parts.append(mirror_runner.run_days(each, missing, args.jobs))
