@@ -18,9 +18,12 @@ namespace systole::tickler {
 namespace {
 
 constexpr int kBurstSize = 250;
-constexpr std::chrono::milliseconds kFirstVariantPause{1};
-/// Most clients need only the first variant. The others leave the processor to the service.
-constexpr std::chrono::milliseconds kLaterVariantPause{10};
+/// From the beginning of one burst to that of the next. Most clients need only the first variant,
+/// so the others leave the processor to the service.
+constexpr std::chrono::milliseconds kFirstVariantInterval{1};
+constexpr std::chrono::milliseconds kLaterVariantInterval{10};
+/// The event loop gets a turn after this time.
+constexpr std::chrono::milliseconds kLongestSending{100};
 /// The time for the answers, which a strict firewall accepts only while it tracks the tickle.
 constexpr std::chrono::milliseconds kAnswerTime{300};
 /// A tickle for a neighbour that does not answer stays in the buffer for seconds. Many of those
@@ -80,11 +83,29 @@ void Sender::send(const Address& address, int link, Connections connections) {
   tickled_[address] = united(tickled_[address], connections);
   rounds_.push_back({address, link, std::move(connections), *std::move(socket)});
   untrack_.cancel();
-  if (!burst_.pending()) burst_ = loop_.call_after({}, [this] { send_burst(); });
+  if (!burst_.pending()) burst_ = loop_.call_after({}, [this] { send_bursts(); });
 }
 
 void Sender::cancel(const Address& address) {
   rounds_.remove_if([&](const Round& round) { return round.address == address; });
+}
+
+void Sender::send_bursts() {
+  using Clock = std::chrono::steady_clock;
+  const Clock::time_point began = Clock::now();
+  Clock::time_point next;
+  // It sleeps only if it is early. On a busy node, each sleep would cost many milliseconds.
+  do {
+    next = Clock::now();
+    send_burst();
+    const bool is_urgent = std::ranges::count(rounds_, 0, &Round::variant) != 0;
+    next += is_urgent ? kFirstVariantInterval : kLaterVariantInterval;
+  } while (!rounds_.empty() && next <= Clock::now() && next - began < kLongestSending);
+  if (rounds_.empty()) {
+    untrack_ = loop_.call_after(kAnswerTime, [this] { untrack(); });
+  } else {
+    burst_ = loop_.call_after(next - Clock::now(), [this] { send_bursts(); });
+  }
 }
 
 void Sender::send_burst() {
@@ -93,13 +114,6 @@ void Sender::send_burst() {
     send_next(*round);
     if (round->variant == kTickleVariants) rounds_.erase(round);
   }
-  if (rounds_.empty()) {
-    untrack_ = loop_.call_after(kAnswerTime, [this] { untrack(); });
-    return;
-  }
-  const bool is_urgent = std::ranges::count(rounds_, 0, &Round::variant) != 0;
-  burst_ = loop_.call_after(is_urgent ? kFirstVariantPause : kLaterVariantPause,
-                            [this] { send_burst(); });
 }
 
 void Sender::send_next(Round& round) {

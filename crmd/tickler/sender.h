@@ -34,6 +34,7 @@ class Sender {
     bool has_warned = false;  ///< of a tickle that could not be sent
   };
 
+  void send_bursts();
   void send_burst();
   static void send_next(Round& round);
   void untrack();
