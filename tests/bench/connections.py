@@ -72,8 +72,9 @@ def measure_resets(lab: connections.ConnectionLab, links: list[socket.socket]) -
             raise labs.LabError(f"{len(links) - len(times)} clients were not reset")
         times += [time.monotonic() - answered] * len(events)
         time.sleep(0.005)
+    picks = {"first": min, "median": statistics.median, "last": max}
     comparison.show(f"reset of {len(links)} clients after the first answer",
-                    {name: f"{pick(times):.3f} s" for name, pick in (("first", min), ("median", statistics.median), ("last", max))})
+                    {name: f"{pick(times):.3f} s" for name, pick in picks.items()})
 
 
 def main() -> None:

@@ -41,6 +41,8 @@ while True:
 
 
 class ConnectionLab(labs.Lab):
+    """Its ticklers log how many connections they know."""
+
     def __init__(self, name, stage, **options):
         super().__init__(name, stage, manager="/srv/manager", **options)
 
@@ -53,6 +55,7 @@ class ConnectionLab(labs.Lab):
             node.install("echo", ECHO_SERVER)
 
     def configuration(self, agent="systole:ip"):
+        """The group "service" has both addresses."""
         provider, kind = agent.split(":")
         members = "".join(
             f'<primitive id="{name}" class="ocf" provider="{provider}" type="{kind}"><instance_attributes id="{name}-values">'
@@ -65,7 +68,8 @@ class ConnectionLab(labs.Lab):
 
     def listen(self, node, port=PORT, prefix=()):
         """Starts an echo server, which ends with the node."""
-        server = subprocess.Popen(node.command(*prefix, "/srv/echo", port), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
+        server = subprocess.Popen(  # pylint: disable=consider-using-with  # The lab waits for its children.
+            node.command(*prefix, "/srv/echo", port), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
         self.children.append(server)
         with server.stdout:
             if not server.stdout.readline():
@@ -79,10 +83,12 @@ class ConnectionLab(labs.Lab):
         return labs.wait_until(lambda: next(filter(has_both, self.nodes), None), SECONDS, "a node has the addresses")
 
     def standbys(self):
+        """The running nodes without the addresses."""
         holder = self.holder()
         return [node for node in self.nodes if node is not holder and node.is_on()]
 
     def move(self, target):
+        """Returns when the target has the addresses."""
         target.run("crm_resource", "--move", "--resource", "service", "--node", target.name)
         labs.wait_until(lambda: self.holder() is target, SECONDS, f"{target.name} has the addresses")
 
@@ -91,6 +97,7 @@ class ConnectionLab(labs.Lab):
         return browser.network_of(types.SimpleNamespace(netns=self.switch))
 
     def connect(self, address, port=PORT, own_port=0):
+        """Returns a connection that the server has answered."""
         source = ("2001:db8::254" if address == V6 else f"{self.subnet}.254", own_port)
         with self.at_switch():
             link = socket.create_connection((address, port), SECONDS, source if own_port else None)
@@ -106,6 +113,7 @@ def pull_plug(node):
 
 
 def echoes(link):
+    """Whether the server sends a byte back."""
     link.sendall(b"x")
     return link.recv(1) == b"x"
 

@@ -13,6 +13,8 @@ long_test = unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LA
 
 
 class ConnectionTest(ClusterTest):
+    """The addresses run, and each node has an echo server."""
+
     lab_options = {"count": 2}
     agent = "systole:ip"
 
@@ -23,6 +25,7 @@ class ConnectionTest(ClusterTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
+        # pylint: disable=no-member  # make_lab() returns a ConnectionLab.
         for node in cls.lab.nodes:
             node.run("ip", "address", "add", f"2001:db8::{node.number}/64", "dev", "eth0", "nodad")
             cls.lab.listen(node)
@@ -34,20 +37,25 @@ class ConnectionTest(ClusterTest):
         return [self.enterContext(self.lab.connect(address, port, own_port)) for address in (V4, V6)]
 
     def wait_for_lists(self, node, least=1):
+        """Waits until a standby knows so many connections of each address."""
         for address in (V4, V6):
             connections.wait_for_list(node, address, least)
 
     def assert_reset(self, links):
+        """Waits for a reset on each connection, and sends nothing."""
         for link in links:
             with self.assertRaises(ConnectionResetError, msg=link):
                 link.recv(1)
 
     def assert_alive(self, links):
+        """Each connection still works."""
         for link in links:
             self.assertTrue(connections.echoes(link), link)
 
 
 class MoveAndFailover(ConnectionTest):
+    """Two nodes with our own agent."""
+
     def test_waiting_clients_are_reset_when_their_port_has_a_listener(self):
         first, (second,) = self.lab.holder(), self.lab.standbys()
         self.lab.listen(first, 7001)
@@ -69,6 +77,8 @@ class MoveAndFailover(ConnectionTest):
 
 @long_test
 class DebiansAgentOnThreeNodes(ConnectionTest):
+    """The list does not depend on the agent, and reaches every node."""
+
     lab_options = {"count": 3}
     agent = "heartbeat:IPaddr2"
 
@@ -95,13 +105,16 @@ class DebiansAgentOnThreeNodes(ConnectionTest):
 
 @long_test
 class AddressReturns(ConnectionTest):
+    """For the tickler, this is the same as a hold."""
+
     def test_live_connections_survive_a_restart_of_the_address(self):
         node, (standby,) = self.lab.holder(), self.lab.standbys()
         self.lab.listen(node, 7001)
         live, lost = self.connect(), self.connect(7001)
         self.wait_for_lists(standby, 2)
         standby.run("crm_standby", "--update", "on")
-        node.run("crm_resource", "--resource", "service", "--meta", "--set-parameter", "target-role", "--parameter-value", "Stopped")
+        node.run("crm_resource", "--resource", "service", "--meta", "--set-parameter", "target-role",
+                 "--parameter-value", "Stopped")
         self.settle()
         # The server aborts these connections while it cannot tell the clients.
         node.run("nft", "add table inet t; add chain inet t out { type filter hook output priority 0; }; "
