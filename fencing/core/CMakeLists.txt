@@ -25,6 +25,7 @@ systole_core_library(fencing_core
     fenced_boots.cc
     logins.cc
     monitors.cc
+    power_on.cc
     preflight.cc
     profile.cc
     scouts.cc

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "fencing/core/fenced_boots.h"
+#include "fencing/core/power_on.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/split.h"
@@ -49,12 +50,16 @@ milliseconds delay_here(const Context& context, const Operation& operation, cons
   return client_delay(operation) + device.delay_for(operation.entry.target, context.input.random);
 }
 
-void fail_here(Context& context, const Operation& operation, ExecutionStatus status,
-               std::string reason) {
+void end_here(Context& context, const Operation& operation, ActionResult result) {
   context.emit(Multicast{ResultMessage{.operation = operation.entry.id,
                                        .attempt = operation.attempt,
-                                       .result = failure(status, std::move(reason)),
+                                       .result = std::move(result),
                                        .date = context.input.wall}});
+}
+
+void fail_here(Context& context, const Operation& operation, ExecutionStatus status,
+               std::string reason) {
+  end_here(context, operation, failure(status, std::move(reason)));
 }
 
 void run_here(Context& context, const Operation& operation) {
@@ -83,15 +88,18 @@ void run_here(Context& context, const Operation& operation) {
                            " has other parameters than the request was made for"));
     }
   }
-  start_attempt_run(
-      context, operation,
-      {.purpose = RunForAttempt{.operation = operation.entry.id, .attempt = operation.attempt},
-       .device = step.device,
-       .action = step.action,
-       .target = operation.entry.target,
-       .timeout = step.timeout,
-       .delay = delay_here(context, operation, found->second.device),
-       .definition = std::move(definition)});
+  RunOrder order{
+      .purpose = RunForAttempt{.operation = operation.entry.id, .attempt = operation.attempt},
+      .device = step.device,
+      .action = step.action,
+      .target = operation.entry.target,
+      .timeout = step.timeout,
+      .delay = delay_here(context, operation, found->second.device),
+      .definition = std::move(definition)};
+  if (!is_background_step(context.state, operation))
+    return start_attempt_run(context, operation, std::move(order));
+  start_power_on(context, std::move(order));
+  end_here(context, operation, success());
 }
 
 milliseconds attempt_time(const Operation& operation) {

@@ -72,6 +72,13 @@ void check_exchange(const State& state) {
   CHECK(sync.received.empty() && sync.carried.empty() && sync.backlog.empty());
 }
 
+bool is_of_optional_step(const State& state, const ResultMessage& message) {
+  return std::ranges::any_of(state.operations, [&](const Operation& operation) {
+    return operation.entry.id == message.operation && operation.executing &&
+           operation.attempt == message.attempt && operation.step().may_fail;
+  });
+}
+
 }  // namespace
 
 bool is_consistent(const Operation& operation) {
@@ -102,13 +109,13 @@ bool can_prove_success(const State& state, const Event& event) {
   return !state.watchdogs.waits.empty();
 }
 
-bool announces_success(const Effects& effects) {
-  return std::ranges::any_of(effects, [](const Effect& effect) {
+bool announces_success(const State& state, const Effects& effects) {
+  return std::ranges::any_of(effects, [&](const Effect& effect) {
     const auto* sent = std::get_if<Multicast>(&effect);
     if (sent == nullptr) return false;
     if (const auto* end = std::get_if<GiveUpMessage>(&sent->message)) return end->result.ok();
     const auto* message = std::get_if<ResultMessage>(&sent->message);
-    return message != nullptr && message->result.ok();
+    return message != nullptr && message->result.ok() && !is_of_optional_step(state, *message);
   });
 }
 

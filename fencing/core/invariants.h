@@ -16,7 +16,8 @@ void check_invariants(const State& state);
 /// Whether the event can prove that a device has done its work. Ask before the step.
 bool can_prove_success(const State& state, const Event& event);
 
-/// Whether the effects tell the other fencers that a device has done its work.
-bool announces_success(const Effects& effects);
+/// Whether the effects tell the other fencers that a device has done its work. The result of a step
+/// that may fail says nothing about the target, so it does not count.
+bool announces_success(const State& state, const Effects& effects);
 
 }  // namespace systole::fencing

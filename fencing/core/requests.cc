@@ -6,6 +6,7 @@
 
 #include "fencing/core/attempts.h"
 #include "fencing/core/checks.h"
+#include "fencing/core/power_on.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/watchdog_race.h"
@@ -246,6 +247,7 @@ void on_request(Context& context, NodeNumber sender, const RequestMessage& messa
     return;
   }
   end_unfencings(context, message.entry);
+  if (message.entry.action == Action::kOff) cancel_power_on(context, message.entry.target);
   if (merge(context, message, requester)) return;
   Operation operation;
   operation.entry = message.entry;

@@ -6,6 +6,7 @@
 #include "fencing/core/checks.h"
 #include "fencing/core/logins.h"
 #include "fencing/core/monitors.h"
+#include "fencing/core/power_on.h"
 #include "fencing/core/preflight.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/scouts.h"
@@ -113,8 +114,9 @@ std::optional<milliseconds> retry_pause(const Context& context, const Run& run,
   const Device& device = found->second.device;
   const bool asks_status = run.action == Action::kStatus;
   const bool is_monitor = std::holds_alternative<RunForMonitor>(run.purpose);
+  const Action asked = run.then_on ? Action::kReboot : run.action;
   if (result.status != ExecutionStatus::kError || (asks_status && reports_off(result)) ||
-      run.tries >= device.tries_of(is_monitor ? Action::kMonitor : run.action)) {
+      run.tries >= device.tries_of(is_monitor ? Action::kMonitor : asked)) {
     return std::nullopt;
   }
   const Profile profile = profile_of(device);
@@ -174,6 +176,15 @@ void skip_delay(Context& context, RunId id, const ActionResult& status) {
   run_delay_over(context, id);
 }
 
+void end_reboot(Context& context, const Run& run) {
+  if (!run.then_on) return;
+  start_power_on(context, {.purpose = {},
+                           .device = run.device,
+                           .target = run.target,
+                           .timeout = run.timeout,
+                           .definition = run.definition});
+}
+
 void deliver(Context& context, const Run& run, const ActionResult& result) {
   note_monitor(context, run, result);
   if (const auto* attempt = std::get_if<RunForAttempt>(&run.purpose)) {
@@ -181,13 +192,10 @@ void deliver(Context& context, const Run& run, const ActionResult& result) {
                                          .attempt = attempt->attempt,
                                          .result = result,
                                          .date = context.input.wall}});
-    if (run.then_on && result.ok()) {
-      start_run(context, {.purpose = RunForPowerOn{},
-                          .device = run.device,
-                          .action = Action::kOn,
-                          .target = run.target,
-                          .timeout = run.timeout});
-    }
+    if (result.ok()) end_reboot(context, run);
+  } else if (std::holds_alternative<RunForLostRace>(run.purpose)) {
+    // No further fencing follows, and the power may go off although the agent has failed.
+    end_reboot(context, run);
   } else if (const auto* client = std::get_if<RunForClient>(&run.purpose)) {
     context.emit(ExecReply{.token = client->token, .device = run.device, .result = result});
   } else if (const auto* status = std::get_if<RunForStatus>(&run.purpose)) {
@@ -321,6 +329,7 @@ void run_delay_over(Context& context, RunId run) {
   const auto found = context.state.runs.find(run);
   if (found == context.state.runs.end() || found->second.phase != Run::Phase::kDelayed) return;
   found->second.phase = Run::Phase::kQueued;
+  split_reboot(context, found->second);
   drop_status_run(context, run);
   enqueue(context, run);
 }

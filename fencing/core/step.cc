@@ -151,7 +151,7 @@ Effects step(State& state, const Input& input) {
   const bool has_proof = can_prove_success(state, input.event);
   std::visit(Dispatcher{.context = context}, input.event);
   if (state.sync.complete && state.watchdogs.quorum.quorate) state.negotiation.incumbent = true;
-  CHECK(has_proof || !announces_success(effects));
+  CHECK(has_proof || !announces_success(state, effects));
   check_invariants(state);
   return effects;
 }

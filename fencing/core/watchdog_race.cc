@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "fencing/core/attempts.h"
+#include "fencing/core/power_on.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/watchdog.h"
@@ -47,7 +48,6 @@ void complete_reboot(Context& context, const Operation& operation) {
     return;
   }
   bool has_begun = operation.cursor.step > 0;
-  bool owes_on = false;
   for (auto& [id, run] : state.runs) {
     const auto* attempt = std::get_if<RunForAttempt>(&run.purpose);
     if (attempt == nullptr || attempt->operation != operation.entry.id ||
@@ -57,18 +57,16 @@ void complete_reboot(Context& context, const Operation& operation) {
     run.purpose = RunForLostRace{};
     run.may_retry = false;
     has_begun = true;
-    owes_on = run.then_on;
   }
   for (const Step& step : operation.plan->routes[operation.cursor.route].steps) {
     const auto local = state.devices.find(step.device);
-    if (!has_begun || !(step.may_fail || owes_on) || local == state.devices.end()) continue;
+    if (!has_begun || !step.may_fail || local == state.devices.end()) continue;
     if (!switches_power(local->second.device) || profile_of(local->second.device).runs_guests)
       continue;
-    start_run(context, {.purpose = RunForPowerOn{},
-                        .device = step.device,
-                        .action = Action::kOn,
-                        .target = operation.entry.target,
-                        .timeout = step.timeout});
+    start_power_on(context, {.purpose = {},
+                             .device = step.device,
+                             .target = operation.entry.target,
+                             .timeout = step.timeout});
   }
 }
 

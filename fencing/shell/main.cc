@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "fencing/core/power_on.h"
 #include "fencing/shell/fencer_daemon.h"
 #include "fencing/shell/lone_cluster.h"
 #include "fencing/shell/metadata.h"
@@ -149,6 +150,9 @@ int serve(const Arguments& arguments, const base::ProtocolRange& protocol) {
   }
   loop.run();
   if (exit_code == kExitOk && options.watch_cib) say_goodbye_to_guard();
+  // The destructors would kill the agents. The fencing has been reported, so nobody would repeat
+  // it, and its target would stay off.
+  if (owes_power_on(fencer->state())) std::exit(exit_code);
   return exit_code;
 }
 

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "fencing/core/power_on.h"
 #include "fencing/core/trust.h"
 #include "fencing/core/turn_needs.h"
 #include "fencing/core/watchdog.h"
@@ -11,6 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using testing::ElementsAre;
+using testing::EndsWith;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
@@ -304,8 +306,9 @@ TEST(OneSession, TheServingNodeFencesInItsFirstTurn) {
     lab.fence_from(serving);
     EXPECT_TRUE(
         lab.result_after(lab.configuration.schedule().begins(static_cast<int>(serving)) - 1s).ok());
-    EXPECT_THAT(lab.shots, ElementsAre(name_of(serving) + " apc reboot"));
-    EXPECT_THAT(lab.cluster.runs, SizeIs(4));
+    EXPECT_THAT(lab.shots,
+                ElementsAre(name_of(serving) + " apc off", name_of(serving) + " apc on"));
+    EXPECT_THAT(lab.cluster.runs, SizeIs(5));
   }
 }
 
@@ -318,7 +321,7 @@ TEST(OneSession, IsUsed_ItsMonitorWasRefusedJustBeforeTheSplit) {
   lab.split({{1}, {2}});
   lab.fence_from(1);
   lab.pass(30s);
-  EXPECT_THAT(lab.shots, ElementsAre("n1 apc reboot"));
+  EXPECT_THAT(lab.shots, ElementsAre("n1 apc off", "n1 apc on"));
 }
 
 TEST(OneSession, IsSeldomAsked_ItHasAFault) {
@@ -358,7 +361,7 @@ TEST(Levels, TheLastOneActsInTheFirstTurn_TwoOthersAreSilent) {
   lab.split({{1}, {2}});
   lab.fence_from(1);
   EXPECT_TRUE(lab.result_after(17s).ok());
-  EXPECT_THAT(lab.shots, ElementsAre("n1 apc_snmp reboot"));
+  EXPECT_THAT(lab.shots, ElementsAre("n1 apc_snmp off", "n1 apc_snmp on"));
 }
 
 TEST(Levels, TheLimitOfALaterDevice_CountsFromTheSplit) {
@@ -403,6 +406,114 @@ TEST(WatchdogRace, LetsARebootGoOn_UntilTheTargetRejoins) {
   EXPECT_THAT(lab.cluster.state(1).runs, SizeIs(1));
   lab.heal();
   EXPECT_THAT(lab.cluster.state(1).runs, IsEmpty());
+}
+
+TEST(WatchdogRace, SwitchesTheTargetOn_OnlyWhenItsSlowPowerOffHasEnded) {
+  for (const char* agent : {"ipmilan", "virsh"}) {
+    Device device = network_device(agent);
+    device.parameters["pcmk_action_limit"] = "-1";
+    DeviceLab lab({device}, 3, 10s);
+    lab.answer = [](const RunAgent& run) {
+      return run.action == Action::kOff ? AgentBehaviour{30s} : AgentBehaviour();
+    };
+    lab.split({{1, 3}, {2}});
+    lab.fence_from(1);
+    EXPECT_TRUE(lab.result_after(21s).ok());
+    EXPECT_THAT(lab.shots, SizeIs(1));
+    lab.pass(15s);
+    EXPECT_THAT(lab.shots, ElementsAre(EndsWith(" off"), EndsWith(" on")));
+  }
+}
+
+AgentBehaviour slow_power_on(const RunAgent& run) {
+  return run.action == Action::kOn ? AgentBehaviour{40s} : AgentBehaviour();
+}
+
+TEST(PowerOn, IsNotAwaited_TheControllerRebootsALiveNode) {
+  DeviceLab lab({network_device("ipmilan")}, 3);
+  lab.answer = slow_power_on;
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  ASSERT_TRUE(lab.result_after(5s).ok());
+  EXPECT_EQ(lab.cluster.replies[0].entry.action, Action::kReboot);
+  EXPECT_THAT(lab.shots, ElementsAre("n1 ipmilan off", "n1 ipmilan on"));
+  EXPECT_TRUE(owes_power_on(lab.cluster.state(1)));
+  lab.pass(40s);
+  EXPECT_FALSE(owes_power_on(lab.cluster.state(1)));
+}
+
+TEST(PowerOn, IsNotAwaited_ALevelHasTwoSupplies) {
+  DeviceLab lab({network_device("apc_snmp"), network_device("eaton_snmp")}, 3);
+  lab.configuration.levels.resize(1);
+  lab.configuration.levels[0].devices = {"apc_snmp", "eaton_snmp"};
+  for (unsigned node = 1; node <= 3; ++node)
+    lab.cluster.give(node, ConfigurationChanged{lab.configuration});
+  lab.answer = slow_power_on;
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(5s).ok());
+  EXPECT_THAT(lab.shots, ElementsAre("n1 apc_snmp off", "n1 eaton_snmp off", "n1 apc_snmp on",
+                                     "n1 eaton_snmp on"));
+}
+
+TEST(PowerOn, IsLeftOut_ThePowerOffHasFailed) {
+  DeviceLab lab({network_device("ipmilan")}, 3);
+  lab.answer = [](const RunAgent& run) {
+    return run.action == Action::kOff ? says("it stays on") : AgentBehaviour();
+  };
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  EXPECT_EQ(lab.result_after(60s).reason, "it stays on");
+  EXPECT_THAT(lab.shots, testing::Each(EndsWith(" off")));
+}
+
+TEST(PowerOn, StaysPartOfTheReboot_ThatIsMoreThanOffAndOn) {
+  using Setting = std::pair<std::string, std::string>;
+  const std::vector<std::pair<std::string, Setting>> cases = {
+      {"ipmilan", {"method", "cycle"}},
+      {"ipmilan", {"pcmk_reboot_action", "diag"}},
+      {"ipmilan", {"pcmk_off_action", "reboot"}},
+      {"virt", {}},
+      {"brocade", {}}};
+  for (const auto& [agent, setting] : cases) {
+    Device device = network_device(agent);
+    device.parameters.insert(setting);
+    DeviceLab lab({device}, 3);
+    lab.split({{1, 3}, {2}});
+    lab.fence_from(1);
+    EXPECT_TRUE(lab.result_after(5s).ok());
+    EXPECT_THAT(lab.shots, ElementsAre("n1 " + agent + " reboot"));
+  }
+}
+
+TEST(PowerOn, StaysPartOfTheReboot_APersonAsksOrTheTargetFencesItself) {
+  DeviceLab person({network_device("ipmilan")}, 3);
+  person.cluster.client = "stonith_admin.1";
+  person.cluster.fence(1, "n2", Action::kReboot);
+  person.pass(5s);
+  EXPECT_THAT(person.shots, ElementsAre("n1 ipmilan reboot"));
+
+  DeviceLab alone({network_device("ipmilan", "n1")}, 1);
+  alone.cluster.fence(1, "n1", Action::kReboot, {.allow_self = true});
+  alone.pass(5s);
+  EXPECT_THAT(alone.shots, ElementsAre("n1 ipmilan reboot"));
+}
+
+TEST(PowerOn, GivesWay_APersonSwitchesTheTargetOffMeanwhile) {
+  for (const milliseconds after : {1s, 3s}) {
+    DeviceLab lab({network_device("ipmilan")}, 3);
+    lab.answer = [](const RunAgent& run) {
+      return run.action == Action::kOff ? AgentBehaviour{2s} : slow_power_on(run);
+    };
+    lab.split({{1, 3}, {2}});
+    lab.fence_from(1);
+    lab.pass(after);
+    lab.cluster.client = "stonith_admin.1";
+    lab.cluster.fence(3, "n2", Action::kOff);
+    EXPECT_TRUE(lab.result_after(5s).ok());
+    EXPECT_THAT(lab.cluster.replies, SizeIs(2));
+    EXPECT_FALSE(owes_power_on(lab.cluster.state(1)));
+  }
 }
 
 TEST(WatchdogRace, ProvesNothing_TheTargetRejoinsOrQuorumIsLost) {
