@@ -43,6 +43,7 @@ systole_core_library(policy_core
     ordering/probe_order.cc
     ordering/promotion_guard.cc
     ordering/propagation.cc
+    ordering/service_first.cc
     placement/apart_sets.cc
     placement/assign.cc
     placement/bundle.cc

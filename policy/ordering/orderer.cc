@@ -6,6 +6,7 @@
 #include "policy/ordering/obligations.h"
 #include "policy/ordering/owed_work.h"
 #include "policy/ordering/propagation.h"
+#include "policy/ordering/service_first.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -68,6 +69,7 @@ void Orderer::run() {
   notify(owed.notifications());
   show_barriers();
   order_stops_after_unprobed_remotes();
+  put_services_first(plan_, [this](ActionId from, ActionId to) { return waits_for(from, to); });
   resolve_loops(plan_);
   plan_.obligations = find_obligations(plan_, stored_);
   owed.describe(plan_.obligations);
