@@ -138,8 +138,7 @@ base::Result<void> SystemdUnits::connect() {
                          [this](sd_bus_message* message) { state_changed(message); });
   if (!states) return states;
   // Without a subscriber systemd sends no signals.
-  bus_->call({destination(), kManagerPath, kManager, "Subscribe"}, {},
-             [](const base::Result<sd_bus_message*>&) {});
+  tell_manager("Subscribe", {});
   return {};
 }
 
@@ -196,8 +195,14 @@ void SystemdUnits::take_control(TaskId id, const std::string& own_restart) {
       !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
+  // Each of the following questions would otherwise load the unit and its dependencies again.
+  if (!std::exchange(tasks_.at(id).holds_unit, true)) tell_manager("RefUnit", {tasks_.at(id).unit});
   ask_property(id, kUnitInterface, "Description", [this, id](const std::string& description) {
-    if (description.starts_with(kControlled)) return run_start_job(id);
+    if (description.starts_with(kControlled)) {
+      forgotten_when_stopped_.insert(tasks_.at(id).unit);
+      return run_start_job(id);
+    }
+    forgotten_when_stopped_.erase(tasks_.at(id).unit);
     reload(id, [this, id] { run_start_job(id); });
   });
 }
@@ -207,17 +212,18 @@ void SystemdUnits::run_start_job(TaskId id) {
   ask_property(id, kUnitInterface, "LoadState", [this, id](const std::string& state) {
     if (state != kLoaded) return finish(id, not_loaded(tasks_.at(id).unit, state));
     // This resets the unit's start limit. The cluster has pauses of its own between attempts.
-    bus_->call({destination(), kManagerPath, kManager, "ResetFailedUnit"}, {tasks_.at(id).unit},
-               [](const base::Result<sd_bus_message*>&) {});
+    tell_manager("ResetFailedUnit", {tasks_.at(id).unit});
     start_or_replace(id);
   });
 }
 
-/// The drop-in orders the stop after that of the cluster manager, which waits for this one when it
-/// is stopped itself.
+/// A unit that systemd keeps needs a reload to lose its drop-in. That comes first, while the
+/// service still works. For another unit, see unblock_stop_job().
 void SystemdUnits::stop(TaskId id, const std::string& load_state) {
   const bool has_masked = files_.mask_packaged_order(tasks_.at(id).unit);
-  if (files_.remove(tasks_.at(id).unit) || has_masked) {
+  const bool had_drop_in = files_.remove(tasks_.at(id).unit);
+  const bool is_kept = !forgotten_when_stopped_.contains(tasks_.at(id).unit);
+  if (has_masked || (had_drop_in && is_kept)) {
     // The unit may not be loaded any more after this.
     reload(id, [this, id] { look_at_unit(id); });
   } else if (load_state == kLoaded) {
@@ -256,11 +262,34 @@ bool SystemdUnits::yields(TaskId id) const {
 
 /// In the mode "fail", systemd refuses a job that would cancel another, such as a script's start.
 void SystemdUnits::run_stop_job(TaskId id) {
+  tasks_.at(id).overdue =
+      loop_.call_after(kBeforeAskingAgain, [this, id] { unblock_stop_job(id); });
   if (!yields(id)) return run_job(id, "StopUnit");
   ask(
       id, {destination(), kManagerPath, kManager, "StopUnit"}, {tasks_.at(id).unit, "fail"},
       [this, id](sd_bus_message* message) { tasks_.at(id).job = read_path(message); },
       [this, id](const base::Error&) { begin_again(id); });
+}
+
+/// The drop-in orders the stop after that of the cluster manager, which waits for this one when it
+/// is stopped itself. A job that has not begun may be waiting for that, and a reload frees it.
+void SystemdUnits::unblock_stop_job(TaskId id) {
+  const std::string path = tasks_.at(id).path;
+  bus_->call({destination(), path.c_str(), kProperties, "Get"}, {kUnitInterface, "ActiveState"},
+             [this, path](const base::Result<sd_bus_message*>& state) {
+               if (state && read_variant_string(*state) != "deactivating")
+                 reload_if_controlled(path);
+             });
+}
+
+/// Nobody waits for this. A drop-in that a later start has written is read again, which is
+/// harmless.
+void SystemdUnits::reload_if_controlled(const std::string& path) {
+  bus_->call({destination(), path.c_str(), kProperties, "Get"}, {kUnitInterface, "Description"},
+             [this](const base::Result<sd_bus_message*>& description) {
+               if (description && read_variant_string(*description).starts_with(kControlled))
+                 tell_manager("Reload", {});
+             });
 }
 
 void SystemdUnits::run_job(TaskId id, const char* method) {
@@ -283,7 +312,8 @@ void SystemdUnits::job_ended(sd_bus_message* message) {
 }
 
 void SystemdUnits::conclude(TaskId id, std::string_view result) {
-  const Task& task = tasks_.at(id);
+  Task& task = tasks_.at(id);
+  task.overdue.cancel();
   if (result == "canceled") {
     finish(id, inconclusive(
                    base::cat("another job has cancelled the ", task.action, " of ", task.unit)));
@@ -443,6 +473,11 @@ void SystemdUnits::ask_manager(TaskId id, const char* method,
   ask(id, {destination(), kManagerPath, kManager, method}, arguments, next);
 }
 
+void SystemdUnits::tell_manager(const char* method, const std::vector<std::string>& arguments) {
+  bus_->call({destination(), kManagerPath, kManager, method}, arguments,
+             [](const base::Result<sd_bus_message*>&) {});
+}
+
 void SystemdUnits::ask_property(TaskId id, const char* interface, const char* property,
                                 const std::function<void(const std::string&)>& next) {
   const std::string path = tasks_.at(id).path;
@@ -479,6 +514,11 @@ void SystemdUnits::fail(TaskId id, std::string why) {
 void SystemdUnits::finish(TaskId id, AgentResult result) {
   auto task = tasks_.extract(id);
   if (task.empty()) return;
+  const Task& ended = task.mapped();
+  if (bus_ && ended.holds_unit) tell_manager("UnrefUnit", {ended.unit});
+  // systemd keeps the unit after all if it has failed, or if another unit refers to it by now.
+  if (ended.action == "stop" && forgotten_when_stopped_.erase(ended.unit) > 0 && bus_)
+    reload_if_controlled(ended.path);
   result.run_time = std::chrono::duration_cast<Milliseconds>(std::chrono::steady_clock::now() -
                                                              task.mapped().begun);
   task.mapped().done(std::move(result));

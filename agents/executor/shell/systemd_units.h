@@ -62,9 +62,11 @@ class SystemdUnits final : public UnitManager {
     std::string path{};                                    ///< of the unit, once it is loaded
     std::string job{};                                     ///< once systemd has made one
     bool waits_for_state = false;
+    bool holds_unit = false;     ///< it keeps the unit loaded
     std::uint32_t survivor = 0;  ///< a process for whose end the stop waits
     daemon::Timer timer{};
-    daemon::Timer pause{};  ///< before the next question
+    daemon::Timer pause{};    ///< before the next question
+    daemon::Timer overdue{};  ///< runs while a stop job may be waiting for the cluster manager
   };
   using Next = std::function<void(sd_bus_message*)>;
 
@@ -79,6 +81,9 @@ class SystemdUnits final : public UnitManager {
   void begin_again(TaskId id);
   bool yields(TaskId id) const;
   void run_stop_job(TaskId id);
+  void unblock_stop_job(TaskId id);
+  void reload_if_controlled(const std::string& path);
+  void tell_manager(const char* method, const std::vector<std::string>& arguments);
   void run_job(TaskId id, const char* method);
   void job_ended(sd_bus_message* message);
   void conclude(TaskId id, std::string_view result);
@@ -126,6 +131,8 @@ class SystemdUnits final : public UnitManager {
   std::map<std::string, std::set<std::string>> active_units_;
   /// The services of the type forking that a monitor has seen with a process since their start.
   std::set<std::string> daemons_;
+  /// The units whose last start needed no reload. systemd forgets such a unit when it has stopped.
+  std::set<std::string> forgotten_when_stopped_;
   std::unique_ptr<BusConnection> bus_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

@@ -29,6 +29,7 @@ class FakeSystemd {
     std::uint32_t foreign_job = 0;        ///< 0 for none
     std::string sub_state = "running";
     std::string restart = "no";
+    std::string description_once_stopped{};  ///< if set, systemd forgets the unit then
   };
 
   explicit FakeSystemd(daemon::EventLoop& loop) {
@@ -96,6 +97,7 @@ class FakeSystemd {
   std::vector<std::string> calls;
   std::string job_result = "done";  ///< empty: jobs last until end_job()
   bool refuses_reload = false;
+  int references = 0;     ///< that keep a unit loaded
   std::string leaves_at;  ///< the method whose next call gets the bus's answer for one who left
 
  private:
@@ -124,6 +126,10 @@ class FakeSystemd {
       return sd_bus_reply_method_return(message, "a(sus)", pid == 0 ? 0 : 1, "/", pid, "daemon");
     }
     if (member == "ResetFailedUnit") return sd_bus_reply_method_return(message, "");
+    if (member == "RefUnit" || member == "UnrefUnit") {
+      references += member == "RefUnit" ? 1 : -1;
+      return sd_bus_reply_method_return(message, "");
+    }
     if (member == "Reload" && refuses_reload) {
       return sd_bus_reply_method_errorf(message, "org.freedesktop.systemd1.DiskFull", "No space");
     }
@@ -152,6 +158,8 @@ class FakeSystemd {
     if (member == "StartUnit" || member == "StopUnit") {
       if (job_result == "done") {
         units[unit].active_state = member == "StartUnit" ? "active" : "inactive";
+        if (member == "StopUnit" && !units[unit].description_once_stopped.empty())
+          units[unit].description = units[unit].description_once_stopped;
       }
       const int sent = sd_bus_reply_method_return(message, "o", "/org/freedesktop/systemd1/job/1");
       if (!job_result.empty()) end_job(job_result);

@@ -109,6 +109,57 @@ TEST_F(SystemdUnitsTest, StopTakesTheDropInBackFirst_ForItWouldWaitForTheCluster
   EXPECT_EQ(run("monitor").code, ExitCode::kNotRunning);
 }
 
+TEST_F(SystemdUnitsTest, StartKeepsTheUnitLoaded_UntilItEnds) {
+  systemd_.job_result = "";
+  begin("start");
+  ASSERT_TRUE(loop_.run_until([this] { return systemd_.calls.size() == 4; }, 5s));
+  EXPECT_EQ(systemd_.references, 1);
+  systemd_.end_job("failed");
+  wait();
+  EXPECT_TRUE(loop_.run_until([this] { return systemd_.references == 0; }, 5s));
+}
+
+class ForgottenUnitTest : public SystemdUnitsTest {
+ protected:
+  ForgottenUnitTest() {
+    systemd_.units["web.service"].description = "Cluster Controlled web";
+    run("start");
+    systemd_.calls.clear();
+  }
+  bool reloads_within(Milliseconds time) {
+    return loop_.run_until(
+        [this] { return !systemd_.calls.empty() && systemd_.calls.back() == "Reload"; }, time);
+  }
+};
+
+TEST_F(ForgottenUnitTest, StopNeedsNoReload) {
+  systemd_.units["web.service"].description_once_stopped = "A web server";
+  EXPECT_EQ(run("stop").code, ExitCode::kOk);
+  EXPECT_FALSE(std::filesystem::exists(drop_in()));
+  EXPECT_FALSE(reloads_within(50ms));
+  EXPECT_THAT(systemd_.calls, ElementsAre("LoadUnit web.service", "StopUnit web.service"));
+}
+
+TEST_F(ForgottenUnitTest, AReloadFollowsTheStop_WhenSystemdKeepsTheUnitAfterAll) {
+  EXPECT_EQ(run("stop").code, ExitCode::kOk);
+  EXPECT_TRUE(reloads_within(5s));
+}
+
+TEST_F(ForgottenUnitTest, AReloadFreesAStopJobThatWaitsForTheClusterManager) {
+  systemd_.job_result = "";
+  begin("stop");
+  EXPECT_TRUE(reloads_within(4s));
+  EXPECT_THAT(systemd_.calls,
+              ElementsAre("LoadUnit web.service", "StopUnit web.service", "Reload"));
+}
+
+TEST_F(ForgottenUnitTest, AStopJobThatHasBegunCausesNoReload) {
+  systemd_.job_result = "";
+  systemd_.units["web.service"].active_state = "deactivating";
+  begin("stop");
+  EXPECT_FALSE(reloads_within(200ms));
+}
+
 TEST_F(SystemdUnitsTest, AJobThatFailsSaysHow) {
   systemd_.job_result = "failed";
   const AgentResult result = run("start");
