@@ -195,8 +195,7 @@ void SystemdUnits::take_control(TaskId id, const std::string& own_restart) {
       !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
-  // Each of the following questions would otherwise load the unit and its dependencies again.
-  if (!std::exchange(tasks_.at(id).holds_unit, true)) tell_manager("RefUnit", {tasks_.at(id).unit});
+  hold_unit(id);
   ask_property(id, kUnitInterface, "Description", [this, id](const std::string& description) {
     if (description.starts_with(kControlled)) {
       forgotten_when_stopped_.insert(tasks_.at(id).unit);
@@ -205,6 +204,12 @@ void SystemdUnits::take_control(TaskId id, const std::string& own_restart) {
     forgotten_when_stopped_.erase(tasks_.at(id).unit);
     reload(id, [this, id] { run_start_job(id); });
   });
+}
+
+/// Each further question about an inactive unit would load it and its dependencies again.
+void SystemdUnits::hold_unit(TaskId id) {
+  Task& task = tasks_.at(id);
+  if (!std::exchange(task.holds_unit, true)) tell_manager("RefUnit", {task.unit});
 }
 
 void SystemdUnits::run_start_job(TaskId id) {
@@ -227,6 +232,7 @@ void SystemdUnits::stop(TaskId id, const std::string& load_state) {
     // The unit may not be loaded any more after this.
     reload(id, [this, id] { look_at_unit(id); });
   } else if (load_state == kLoaded) {
+    if (!is_kept) hold_unit(id);
     // Also when it is inactive: a start of it may be queued.
     run_stop_job(id);
   } else {

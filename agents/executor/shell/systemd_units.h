@@ -76,6 +76,7 @@ class SystemdUnits final : public UnitManager {
   void look_at_unit(TaskId id);
   void start(TaskId id);
   void take_control(TaskId id, const std::string& own_restart);
+  void hold_unit(TaskId id);
   void run_start_job(TaskId id);
   void reload(TaskId id, const std::function<void()>& next);
   void begin_again(TaskId id);
