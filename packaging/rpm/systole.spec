@@ -236,6 +236,7 @@ fi
 %files remote
 %dir %{daemondir}
 %{daemondir}/systole-agent-keeper
+%{daemondir}/systole-mirror
 %{daemondir}/systole-watch-finder
 %{ocfdir}/pacemaker
 %{ocfdir}/systole

@@ -49,6 +49,13 @@ class InstalledPrograms(unittest.TestCase):
         self.assertIn("use a symbolic link", done.stdout)
         self.assert_is_crm_error("crm_error", executable=copy)
 
+    def test_the_agents_of_a_failover_do_not_load_the_libraries_for_the_cib(self):
+        """Loading them takes longer than the rest of a promotion."""
+        for name in ("filesystem", "ip", "mirror"):
+            libraries = labs.run("ldd", self.usr / "lib/ocf/resource.d/systole" / name).stdout
+            self.assertIn("libc.so", libraries)
+            self.assertNotRegex(libraries, "libxml2|libqb", name)
+
     def test_copy_of_an_agent_may_have_any_name(self):
         for name in ("filesystem", "ip", "mirror"):
             copy = shutil.copy(self.usr / "lib/ocf/resource.d/systole" / name, self.folder / "mine")

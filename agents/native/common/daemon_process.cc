@@ -22,7 +22,7 @@ constexpr int kPidPollMilliseconds = 10;
 
 /// Runs in the child. process::spawn() is not used, because the lock must be held from before the
 /// fork: a stop after an interrupted start could otherwise miss a daemon that is just beginning.
-[[noreturn]] void become_daemon(int listener, int pid_file, std::string_view program,
+[[noreturn]] void become_daemon(int listener, int pid_file, const DaemonProcess& daemon,
                                 std::string_view argument) {
   const std::string pid = base::cat(getpid(), "\n");
   // The copies lie above the final numbers, so that no dup2() overwrites a source.
@@ -35,7 +35,8 @@ constexpr int kPidPollMilliseconds = 10;
     _exit(1);
   }
   closefrom(kDaemonPidFile + 1);
-  execl("/proc/self/exe", std::string(program).c_str(), std::string(argument).c_str(), nullptr);
+  execl(daemon.file.c_str(), std::string(daemon.program).c_str(), std::string(argument).c_str(),
+        nullptr);
   _exit(1);
 }
 
@@ -90,7 +91,7 @@ base::Result<void> start_daemon(const DaemonProcess& daemon, std::string_view ar
   if (!listener) return listener.error();
   const pid_t child = fork();
   if (child < 0) return system_error(base::cat("start ", daemon.title), errno);
-  if (child == 0) become_daemon(listener->get(), pid_file.get(), daemon.program, argument);
+  if (child == 0) become_daemon(listener->get(), pid_file.get(), daemon, argument);
   return {};
 }
 

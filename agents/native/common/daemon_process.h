@@ -8,7 +8,7 @@
 #include "lib/base/result.h"
 #include "lib/process/unique_fd.h"
 
-/// A daemon that is the agent's own program under another name.
+/// A daemon that an agent starts. By default it is the agent's own program under another name.
 namespace systole::native {
 
 /// The descriptors that the daemon inherits.
@@ -19,6 +19,7 @@ struct DaemonProcess {
   std::string_view title;    ///< for errors: "the health checker"
   std::string_view program;  ///< its argv[0]
   std::string pid_path;      ///< locked for as long as the daemon lives; its folder must exist
+  std::string file = "/proc/self/exe";
 };
 
 /// Starts the daemon with one argument, unless it is running. The socket that `listen` creates

@@ -1,4 +1,4 @@
-# ocf:systole:mirror. One program is the agent and DRBD's handler (agent/), and the daemon that they ask (watcher/).
+# ocf:systole:mirror. One program is the agent and DRBD's handler (agent/). Another is the daemon that they ask (watcher/).
 
 systole_core_library(agents_native_mirror_core
   SOURCES
@@ -23,16 +23,18 @@ systole_library(agents_native_mirror_control
   DEPS agents_native_common agents_native_mirror_core
 )
 
+# DRBD's programs and its file in /proc.
+systole_library(agents_native_mirror_tools SOURCES control/drbd_tools.cc DEPS agents_native_mirror_core lib_process_child)
+
 # The machine's block devices, and what it remembers about them.
 systole_library(agents_native_mirror_disk
   SOURCES disk/block_devices.cc disk/memory.cc
-  DEPS agents_native_mirror_control lib_process lib_witness
+  DEPS agents_native_mirror_control lib_process_child lib_witness
 )
 
 systole_library(agents_native_mirror_watcher
   SOURCES
     watcher/cluster_reader.cc
-    watcher/drbd_tools.cc
     watcher/event_feed.cc
     watcher/fencing_facts.cc
     watcher/log_lines.cc
@@ -41,10 +43,16 @@ systole_library(agents_native_mirror_watcher
     watcher/watcher.cc
     watcher/count_exchange.cc
     watcher/disk_follower.cc
-  DEPS agents_native_mirror_disk fencing_configuration lib_client lib_daemon lib_mounts lib_process lib_witness
+  DEPS agents_native_mirror_disk agents_native_mirror_tools fencing_configuration lib_client lib_daemon lib_mounts lib_process
+       lib_witness
+)
+systole_executable(systole_mirror OUTPUT systole-mirror
+  SOURCES watcher/main.cc
+  DEPS agents_native_mirror_watcher
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )
 
-systole_native_agent(agents_native_mirror AGENT mirror
-  SOURCES agent/actions.cc agent/disk_command.cc agent/handler.cc agent/own_disk.cc main.cc
-  DEPS agents_native_mirror_watcher
+systole_native_agent(agents_native_mirror AGENT mirror STATIC_RUNTIME
+  SOURCES agent/actions.cc agent/disk_command.cc agent/handler.cc agent/own_disk.cc agent/watcher_process.cc main.cc
+  DEPS agents_native_mirror_disk agents_native_mirror_tools
 )

@@ -8,11 +8,12 @@
 
 #include "agents/native/mirror/agent/disk_command.h"
 #include "agents/native/mirror/agent/own_disk.h"
+#include "agents/native/mirror/agent/watcher_process.h"
 #include "agents/native/mirror/control/channel.h"
-#include "agents/native/mirror/watcher/drbd_tools.h"
-#include "agents/native/mirror/watcher/publisher.h"
-#include "agents/native/mirror/watcher/watcher.h"
+#include "agents/native/mirror/control/drbd_tools.h"
+#include "agents/native/mirror/control/settings.h"
 #include "lib/base/log.h"
+#include "lib/base/strings.h"
 
 namespace systole::mirror {
 namespace {
@@ -258,7 +259,7 @@ Outcome stop(const Call& call) {
   if (done) done = stop_watcher(name);
   if (done) done = remove_settings(name);
   if (!done) return {Exit::kGeneric, done.error().message};
-  tolerate(Publisher().publish(attributes_after_stop(name, primitive_of(call)), {}, {}));
+  tolerate(publish_stop(name, primitive_of(call), call.timeout() / 8));
   if (had_disk) {
     const auto disk = OwnDisk::open(name);
     tolerate(disk ? disk->seal() : disk.error());

@@ -4,10 +4,10 @@
 
 #include "agents/native/common/outcome.h"
 #include "agents/native/mirror/agent/own_disk.h"
+#include "agents/native/mirror/control/drbd_tools.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/settings.h"
 #include "agents/native/mirror/disk/memory.h"
-#include "agents/native/mirror/watcher/drbd_tools.h"
 #include "lib/process/file.h"
 
 namespace systole::mirror {

@@ -2,14 +2,16 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <thread>
+#include <utility>
 
 #include "agents/native/common/outcome.h"
+#include "agents/native/mirror/agent/watcher_process.h"
 #include "agents/native/mirror/control/channel.h"
+#include "agents/native/mirror/control/drbd_tools.h"
 #include "agents/native/mirror/control/settings.h"
-#include "agents/native/mirror/watcher/drbd_tools.h"
-#include "agents/native/mirror/watcher/watcher.h"
 
 namespace systole::mirror {
 namespace {
@@ -37,7 +39,8 @@ int run_handler(const std::string& mirror) {
     execl(kStockHandler, kStockHandler, nullptr);
   }
   if (!settings) return kRefused;
-  for (;; std::this_thread::sleep_for(kHandlerPause)) {
+  for (Milliseconds pause = kFirstPause;;
+       std::this_thread::sleep_for(std::exchange(pause, std::min(2 * pause, kHandlerPause)))) {
     const auto answer = ask_watcher(mirror, Request::kWriteAlone, kAnswerTimeout);
     if (answer && *answer == Answer::kWait) continue;
     if (answer) return *answer == Answer::kYes ? kPeerIsOutdated : kRefused;

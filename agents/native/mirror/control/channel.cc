@@ -48,12 +48,12 @@ base::Result<Answer> ask_watcher(std::string_view mirror, Request request, Milli
 
 base::Result<Answer> await_answer(std::string_view mirror, Request request, Milliseconds timeout) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
-  for (;;) {
+  for (Milliseconds pause = kFirstPause;; pause = std::min(2 * pause, kBetweenQuestions)) {
     base::Result<Answer> answer = ask_watcher(mirror, request, timeout);
     if (!answer || *answer != Answer::kWait || std::chrono::steady_clock::now() > deadline) {
       return answer;
     }
-    std::this_thread::sleep_for(kBetweenQuestions);
+    std::this_thread::sleep_for(pause);
   }
 }
 

@@ -12,6 +12,13 @@
 /// keeps running through a package upgrade, so the words must keep their meaning.
 namespace systole::mirror {
 
+/// The name of the watcher's program and of its process.
+inline constexpr std::string_view kWatcherProgram = "systole-mirror";
+
+/// After the first answer kWait. The pause then doubles, because the guard or the peer usually
+/// answers within milliseconds, but may take minutes.
+inline constexpr Milliseconds kFirstPause{4};
+
 /// "ping", "promote", "write-alone", "consent", "hold", "release", "connect" or "discard".
 std::optional<Request> request_named(std::string_view word);
 

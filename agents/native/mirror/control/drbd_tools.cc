@@ -1,4 +1,4 @@
-#include "agents/native/mirror/watcher/drbd_tools.h"
+#include "agents/native/mirror/control/drbd_tools.h"
 
 #include <unistd.h>
 

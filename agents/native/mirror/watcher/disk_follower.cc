@@ -1,9 +1,9 @@
 #include "agents/native/mirror/watcher/disk_follower.h"
 
+#include "agents/native/mirror/control/drbd_tools.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/settings.h"
 #include "agents/native/mirror/disk/memory.h"
-#include "agents/native/mirror/watcher/drbd_tools.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <csignal>
 
-#include "agents/native/mirror/watcher/drbd_tools.h"
+#include "agents/native/mirror/control/drbd_tools.h"
 #include "lib/base/log.h"
 #include "lib/process/file.h"
 

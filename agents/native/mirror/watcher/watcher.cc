@@ -1,7 +1,6 @@
 #include "agents/native/mirror/watcher/watcher.h"
 
 #include <sys/mman.h>
-#include <sys/prctl.h>
 
 #include <csignal>
 #include <ctime>
@@ -11,10 +10,10 @@
 #include "agents/native/common/daemon_process.h"
 #include "agents/native/common/small_file.h"
 #include "agents/native/mirror/control/channel.h"
+#include "agents/native/mirror/control/drbd_tools.h"
 #include "agents/native/mirror/watcher/cluster_reader.h"
 #include "agents/native/mirror/watcher/count_exchange.h"
 #include "agents/native/mirror/watcher/disk_follower.h"
-#include "agents/native/mirror/watcher/drbd_tools.h"
 #include "agents/native/mirror/watcher/event_feed.h"
 #include "agents/native/mirror/watcher/log_lines.h"
 #include "agents/native/mirror/watcher/publisher.h"
@@ -36,13 +35,6 @@ using process::time_since_boot;
 
 constexpr Seconds kTick{1};
 constexpr Seconds kJobTimeout{120};
-constexpr Seconds kStopGrace{5};
-
-native::DaemonProcess process_of(const std::string& mirror) {
-  return {.title = "the mirror's watcher",
-          .program = kWatcherProgram,
-          .pid_path = run_path(mirror, "pid")};
-}
 
 std::vector<std::string> command_for(Job job, const std::string& mirror) {
   switch (job) {
@@ -283,18 +275,8 @@ base::Result<void> watch(const std::string& mirror) {
 
 }  // namespace
 
-base::Result<void> start_watcher(const std::string& mirror) {
-  return native::start_daemon(process_of(mirror), mirror,
-                              [&] { return open_watcher_socket(mirror); });
-}
-
-base::Result<void> stop_watcher(const std::string& mirror) {
-  return native::stop_daemon(process_of(mirror), run_path(mirror, "socket"), kStopGrace);
-}
-
 int run_watcher(const std::string& mirror) {
   if (!native::take_daemon_descriptors()) return 1;
-  prctl(PR_SET_NAME, std::string(kWatcherProgram).c_str());
   // Suspended writes can use up the memory, and only this process can end their wait. It still
   // works without these privileges.
   static_cast<void>(process::raise_priority());
