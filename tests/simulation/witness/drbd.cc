@@ -103,6 +103,11 @@ void DrbdModel::poll_handler(std::size_t side) {
 }
 
 void DrbdModel::shake_hands() {
+  if (at(0).state.is_primary && at(1).state.is_primary) {
+    // Without allow-two-primaries, DRBD refuses the state in which they would be connected.
+    for (const std::size_t side : {0U, 1U}) lose_link(side, mirror::Link::kStandAlone);
+    return;
+  }
   for (const std::size_t side : {0U, 1U}) {
     if (!at(side).has_disk()) return connect_without_disk(side);
   }
