@@ -158,6 +158,7 @@ class GuardDaemon {
               {.on_members = [this](const std::string& name,
                                     std::optional<bool> is_member) { on_members(name, is_member); },
                .on_tolerance = [this](Milliseconds tolerance) { tolerance_ = tolerance; },
+               .on_probe_answered = [this] { corosync_answered_at_ = time_since_boot(); },
                .on_message = [this](const PeerMessage& message) { step(message); }}) {
     const NodeWords node = find_note(
         board_,
@@ -205,6 +206,7 @@ class GuardDaemon {
     publish();
     if (decision.call) call(*decision.call);
     peer_.set_needed(facts_.has_manager || decision.is_active);
+    if (decision.probes_corosync) peer_.probe();
     if (decision.message) peer_.send(*decision.message);
     files_.follow(guard_.promises(), decision.successor);
     if (files_.is_removed() && addresses_.count() == 0 && frozen_.empty()) retire();
@@ -254,6 +256,7 @@ class GuardDaemon {
                      .is_armed = !files_.settings().urls.empty() && !files_.is_removed(),
                      .has_carrier = has_carrier_,
                      .is_peer_member = is_peer_member_,
+                     .corosync_answered_at = corosync_answered_at_,
                      .has_manager = facts_.has_manager,
                      .is_drained = facts_.is_drained,
                      .running = facts_.running,
@@ -349,6 +352,7 @@ class GuardDaemon {
 
   std::string name_;
   std::optional<bool> is_peer_member_;
+  Milliseconds corosync_answered_at_{};
   CibFacts facts_;
   std::size_t running_units_ = 0;
   std::string shared_link_;

@@ -142,6 +142,7 @@ Etcd::Etcd(Settings settings)
 }
 
 RecordResult Etcd::call(const RecordCall& call) {
+  timeout_ = call.timeout;
   const std::string key = key_member(settings_.id);
   const auto send = [&] {
     if (call.kind == RecordCall::Kind::kProbe) return probe(key);
@@ -189,11 +190,11 @@ base::Result<std::string> Etcd::post(std::string_view method, const std::string&
   if (settings_.urls.empty())
     return {base::Errc::kInvalidArgument, "the settings of the witness have no URL"};
   was_reached_ = false;
-  if (settings_.urls.size() == 1) return post_once(method, body, kCallTimeout);
+  if (settings_.urls.size() == 1) return post_once(method, body, timeout_);
   auto answer = post_once(method, body, kFirstMemberTimeout);
   if (answer) return answer;
   // If the first write takes effect after all, the condition of the second one fails.
-  answer = post_once(method, body, kCallTimeout - kFirstMemberTimeout);
+  answer = post_once(method, body, timeout_ - kFirstMemberTimeout);
   curl_off_t connect_time = 0;
   curl_easy_getinfo(curl_.get(), CURLINFO_CONNECT_TIME_T, &connect_time);
   was_reached_ = connect_time > 0;

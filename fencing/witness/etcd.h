@@ -11,7 +11,7 @@
 namespace systole::witness {
 
 /// The record in etcd, through the JSON gateway of its version 3 API. Each call blocks for at most
-/// kCallTimeout, and a probe for twice that. After a failure it goes on to the next URL.
+/// its timeout, and a probe for twice that. After a failure it goes on to the next URL.
 class Etcd {
  public:
   explicit Etcd(Settings settings);
@@ -37,7 +37,8 @@ class Etcd {
   Settings settings_;
   std::unique_ptr<void, void (*)(void*)> curl_;
   std::size_t url_ = 0;
-  bool was_reached_ = false;  ///< see RecordResult
+  Milliseconds timeout_ = kShortestCallTimeout;  ///< of the present call
+  bool was_reached_ = false;                     ///< see RecordResult
   Milliseconds next_trial_write_{};
   std::string error_;
   std::string local_address_;

@@ -24,6 +24,15 @@ void PeerLink::send(const PeerMessage& message) {
   });
 }
 
+void PeerLink::probe() {
+  if (is_probing_.exchange(true)) return;
+  thread_.loop().post([this] {
+    if (group_ && cmap_->number(base::cat(kTotemKeys, "token")))
+      main_.post([this] { handlers_.on_probe_answered(); });
+    is_probing_ = false;
+  });
+}
+
 void PeerLink::send_last() {
   // Each message has the sender's whole state, so the next one makes up for a failure.
   if (group_ && !last_.empty()) static_cast<void>(group_->multicast(last_));

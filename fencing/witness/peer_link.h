@@ -23,6 +23,7 @@ class PeerLink {
     std::function<void(const std::string& own_name, std::optional<bool> is_peer_member)> on_members;
     /// The time in which the running Corosync detects the loss of a node.
     std::function<void(std::chrono::milliseconds)> on_tolerance;
+    std::function<void()> on_probe_answered;
     std::function<void(const PeerMessage&)> on_message;
   };
 
@@ -31,6 +32,9 @@ class PeerLink {
   /// Otherwise it tries to connect only now and then. A client that connects while Corosync forms
   /// its first membership can stall a machine with one processor for many seconds.
   void set_needed(bool is_needed) { is_needed_ = is_needed; }
+
+  /// Sends Corosync a request, unless the last one is still waiting.
+  void probe();
 
   /// The message may be lost.
   void send(const PeerMessage& message);
@@ -47,6 +51,7 @@ class PeerLink {
   daemon::EventLoop& main_;
   Handlers handlers_;
   std::atomic<bool> is_needed_ = false;
+  std::atomic<bool> is_probing_ = false;
   SideThread thread_;
   // Only that thread uses these.
   std::unique_ptr<cluster::Cluster> cluster_;

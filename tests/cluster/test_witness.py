@@ -146,6 +146,12 @@ class Witness(OperatedTest):
         self.assert_undisturbed(self.first)
 
     @LONG
+    def test_a_node_whose_corosync_hangs_gives_way(self):
+        """Its guard still runs, and reaches the witness."""
+        self.first.run("pkill -STOP -x corosync")
+        self.taken_over_by(self.second)
+
+    @LONG
     def test_a_node_without_a_guard_gives_way(self):
         """Its executor reports no failure, so the fencer must end the outage."""
         self.first.run("touch /run/guard-broken; pkill -KILL -x systole-guard")

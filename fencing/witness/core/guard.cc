@@ -83,6 +83,7 @@ Decision Guard::step(const Observation& seen, const Event& event) {
       .lease_end = lease_.end().value_or(Milliseconds()),
       .address_end = lease_.address_end(),
       .tick = std::min(model::question_interval(lease_.term()) / 2, kLongestGuardTick),
+      .probes_corosync = suspects_own_sending(),
       .successor = record_.successor(),
       .is_active = is_active(),
       .report = report()};
@@ -196,9 +197,10 @@ void Guard::renew_wishes() {
   const bool is_peer_idle = peer_ && peer_->weight == 0;
   // The witness may die next, and the only node that serves must not depend on it then.
   if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) wish(kSoleRight);
-  // A node that still receives forms its new membership much later than its peer.
-  if (seen_.is_peer_member == true && !peer_unheard_since_ && weight() > 0 && goes_first() &&
-      seen_.now - peer_heard_at_ >= seen_.tolerance)
+  // A node that can receive but not send forms its new membership much later than its peer. One
+  // whose own Corosync hangs never does, and must lose.
+  if (suspects_own_sending() && seen_.now >= peer_heard_at_ + seen_.tolerance &&
+      seen_.corosync_answered_at >= peer_heard_at_ + seen_.tolerance * 2 / 3)
     wish(kSoleRight);
   // Until Corosync stops, a promise can still replace a witness that has only just failed.
   if (hears_peer() && is_peer_idle && goes_on() && (is_leaving_ || peer_->is_leaving)) {
@@ -263,6 +265,12 @@ bool Guard::is_turn_to_be_sole() const {
   const bool has_waited = seen_.now >= wished->second.since + model::head_start(lease_.term());
   return goes_first() || hears_peer() ||
          ((has_waited || is_peer_lease_over) && !is_late_port_possible(cut_off_at_, seen_.now));
+}
+
+/// This node should win, and its peer is a member that has fallen silent.
+bool Guard::suspects_own_sending() const {
+  return seen_.is_peer_member == true && !peer_unheard_since_ && weight() > 0 && goes_first() &&
+         !is_sole() && seen_.now >= peer_heard_at_ + seen_.tolerance * 2 / 3;
 }
 
 bool Guard::goes_first() const {

@@ -34,8 +34,9 @@ struct Decision {
   Milliseconds lease_end{};
   Milliseconds address_end{};             ///< see Lease::address_end()
   Milliseconds tick = kLongestGuardTick;  ///< the shell makes a step at least this often
-  std::string successor{};                ///< the shell changes to the settings with this id
-  bool is_active = false;                 ///< something runs here that the lease is for
+  bool probes_corosync = false;  ///< the shell tests whether this node's Corosync still answers
+  std::string successor{};       ///< the shell changes to the settings with this id
+  bool is_active = false;        ///< something runs here that the lease is for
   model::WitnessReport report{};
 };
 
@@ -72,6 +73,7 @@ class Guard {
   bool is_turn_to_be_sole() const;
   bool needs_win(std::string_view mirror) const;
   bool goes_first() const;
+  bool suspects_own_sending() const;
   std::optional<Record> record_to_write() const;
   void unlist_own_copies(Record& next) const;
   void remove_replaced_node(Record& next) const;

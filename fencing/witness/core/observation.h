@@ -47,9 +47,10 @@ struct Observation {
   /// Corosync's, as last known. The default gives the fixed term.
   base::Milliseconds tolerance = std::chrono::seconds(6);
   bool is_armed = true;
-  bool has_carrier = true;               ///< on the interface that leads to the witness
-  std::optional<bool> is_peer_member{};  ///< nothing while Corosync does not run
-  bool has_manager = false;              ///< the controller runs
+  bool has_carrier = true;                    ///< on the interface that leads to the witness
+  std::optional<bool> is_peer_member{};       ///< nothing while Corosync does not run
+  base::Milliseconds corosync_answered_at{};  ///< see Decision::probes_corosync
+  bool has_manager = false;                   ///< the controller runs
   bool is_drained = false;
   std::int64_t running = 0;  ///< the resources that are active or starting here, by the CIB
   /// The leased addresses, also expired ones, and the DRBD primaries. Without a controller, also

@@ -52,8 +52,7 @@ std::string to_text(const Record& record);
 /// Nothing for a damaged record or a later version. The holder of version 1 owns kAllRights.
 std::optional<Record> parse_record(std::string_view text);
 
-/// The shell gives a read or a write up after this time. Its write may still take effect later.
-inline constexpr Milliseconds kCallTimeout{2000};
+inline constexpr Milliseconds kShortestCallTimeout{2000};
 
 /// One request to the witness.
 struct RecordCall {
@@ -65,6 +64,8 @@ struct RecordCall {
   Kind kind = Kind::kRead;
   Record record{};
   std::int64_t revision = 0;
+  /// The shell gives the call up after this time. A write may still take effect later.
+  Milliseconds timeout = kShortestCallTimeout;
 };
 
 /// Each call gets exactly one. Without trouble, it has the record as it was after the call.

@@ -47,6 +47,8 @@ std::optional<RecordCall> RecordView::next_call(Milliseconds now,
   } else {
     return std::nullopt;
   }
+  // A node that begins to rely on the witness has half of its lease left.
+  if (call.kind != RecordCall::Kind::kRead) call.timeout = std::max(call.timeout, term_ / 2);
   pending_ = call.kind;
   called_at_ = now;
   return call;

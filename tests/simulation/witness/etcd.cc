@@ -12,7 +12,7 @@ void EtcdModel::call(std::size_t side, const witness::RecordCall& request, Done 
   const auto finish = [waiting](const witness::RecordResult& result) {
     if (*waiting) std::exchange(*waiting, nullptr)(result);
   };
-  world_.after(witness::kCallTimeout,
+  world_.after(request.timeout,
                [finish] { finish({.trouble = std::string(model::witness_trouble::kSilent)}); });
   if (!passes(side)) return;
   world_.after(latency(), [this, side, request, record = id_, waiting, finish] {

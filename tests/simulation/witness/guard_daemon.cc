@@ -98,6 +98,7 @@ bool GuardDaemon::step(const witness::Event& event) {
     return false;
   }
   tick_interval_ = decision.tick;
+  if (decision.probes_corosync && has_corosync_) seen_.corosync_answered_at = seen_.now;
   if (guard_->promises().promised.size() > promises) room_.note(side_, "promises");
   publish(decision, std::holds_alternative<witness::Tick>(event));
   if (decision.call) call(*decision.call);

@@ -96,10 +96,10 @@ TEST_F(Guards, NeverTakeAWipedRolledBackOrFullWitnessForAYes) {
 
 TEST_F(Guards, DoNotWaitForALatePort_AMemberOfTheEtcdHasBeenReached) {
   RecordView view("x", 0s, 0);
-  for (Milliseconds now = 0s; now < 10s; now += kCallTimeout) {
+  for (Milliseconds now = 0s; now < 10s; now += kShortestCallTimeout) {
     ASSERT_TRUE(view.next_call(now, std::nullopt, false));
-    view.finish(now + kCallTimeout, {.trouble = "silent", .was_reached = true});
-    EXPECT_FALSE(view.is_cut_off(now + kCallTimeout));
+    view.finish(now + kShortestCallTimeout, {.trouble = "silent", .was_reached = true});
+    EXPECT_FALSE(view.is_cut_off(now + kShortestCallTimeout));
   }
   EXPECT_TRUE(view.is_cut_off(20s));
 }

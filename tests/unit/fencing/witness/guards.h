@@ -51,6 +51,7 @@ struct GuardedNode {
   bool is_old = false;   ///< its messages have the words of release 0.6
   bool reaches_witness = true;
   bool has_disk = true;
+  bool corosync_hangs = false;
   bool gets_results = true;
   std::optional<RecordResult> late_result;
 };
@@ -74,6 +75,8 @@ struct Guards : testing::Test {
 
   bool step(GuardedNode& node, const Event& event) {
     const Decision decision = node.last = node.guard.step(node.seen, event);
+    if (decision.probes_corosync && !node.corosync_hangs)
+      node.seen.corosync_answered_at = node.seen.now;
     if (node.has_disk) node.disk = node.guard.promises();
     node.seen.saved = node.disk == node.guard.promises() ? std::optional(node.disk) : std::nullopt;
     GuardedNode& other = &node == &a ? b : a;

@@ -66,6 +66,24 @@ TEST_P(Tolerances, TheServingNodeWins_ItsMembershipChangesLater) {
   EXPECT_EQ(holder(), "a");
 }
 
+TEST_P(Tolerances, TheServingNodeLoses_ItsOwnCorosyncHangs) {
+  a.corosync_hangs = true;
+  a.is_heard = b.is_heard = false;
+  pass(tolerance);
+  b.seen.is_peer_member = false;
+  b.wish = Asked{kDepose};
+  pass(2 * tolerance);
+  EXPECT_TRUE(b.got_yes && a.last.report.is_held);
+}
+
+TEST(RecordViews, GiveAWriteAThirdOfTheTolerance) {
+  RecordView view("x", 0s, 0);
+  view.set_term(model::term_for(12s));
+  ASSERT_TRUE(view.next_call(0s, std::nullopt, false));
+  view.finish(0s, {.revision = 1});
+  EXPECT_EQ(view.next_call(0s, Record(), false).value_or(RecordCall()).timeout, 4s);
+}
+
 TEST_P(Tolerances, AReadConfirmsNobody_WithoutAnEntry) {
   is_full = true;
   a.is_heard = b.is_heard = false;
