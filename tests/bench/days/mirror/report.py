@@ -69,8 +69,8 @@ def cells(days: Sequence[Outcome]) -> list[object]:
 
 def speed_cells(days: Sequence[Outcome], baseline: Sequence[Outcome]) -> list[object]:
     """The times of one product in one row, with their ratios to those of the baseline."""
-    return [len(days), *(report.compared(values(days, field), values(baseline, field)) for field in ("interrupted", "command_took")),
-            told(days)]
+    times = (report.compared(values(days, field), values(baseline, field)) for field in ("interrupted", "command_took"))
+    return [len(days), *times, told(days)]
 
 
 def table(results: Sequence[Result]) -> str:

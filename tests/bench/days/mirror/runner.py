@@ -28,7 +28,7 @@ TAKEN = multiprocessing.get_context("fork").Value("i")
 
 
 @dataclasses.dataclass(frozen=True)
-class Options:
+class Options:  # pylint: disable=too-many-instance-attributes  # Each is an option.
     """What the command line says about the sites."""
 
     work: pathlib.Path

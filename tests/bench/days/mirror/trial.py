@@ -156,7 +156,9 @@ class Trial:
 
 
 def observe(site: Site, day: Day, status_after: float) -> outcome.Observations:
-    """Runs a day on a site that is ready, and has the day's mirrors. The status is read once an outage lasts `status_after` seconds."""
+    """Runs a day on a site that is ready, and has the day's mirrors.
+
+    The status is read once an outage has lasted for `status_after` seconds."""
     site.set_power_off_seconds(day.power_off)
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(Clients(site, mirror)) for mirror in (DB, SECOND)[:day.row.mirrors]]
