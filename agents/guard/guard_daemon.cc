@@ -45,6 +45,7 @@ struct NodeWords {
   std::string name;
   std::string units;
   std::string frozen;
+  std::optional<std::int64_t> tolerance;
 };
 
 constexpr std::string_view kNodeNote = "node-1";
@@ -52,6 +53,7 @@ constexpr auto kNodeFields = std::to_array<model::WordField<NodeWords>>({
     {.name = "name", .text = &NodeWords::name},
     {.name = "units", .text = &NodeWords::units},
     {.name = "frozen", .text = &NodeWords::frozen},
+    {.name = "tolerance", .number = &NodeWords::tolerance},
 });
 
 template <typename Value, typename Parse>
@@ -170,6 +172,7 @@ class GuardDaemon {
     facts_.running = guard_.memory().running.value_or(0);
     frozen_ = list_of(node.frozen);
     name_ = node.name;
+    if (node.tolerance) tolerance_ = Milliseconds(*node.tolerance);
     cib_.start(name_);
     tick();
   }
@@ -293,9 +296,9 @@ class GuardDaemon {
   void publish() {
     board_.written_at = time_since_boot();
     board_.notes = {to_text(guard_.promises()), to_text(guard_.memory()),
-                    model::write_words<NodeWords>(
-                        kNodeNote, kNodeFields,
-                        {name_, base::join(facts_.scope.units, ","), base::join(frozen_, ",")})};
+                    model::write_words<NodeWords>(kNodeNote, kNodeFields,
+                                                  {name_, base::join(facts_.scope.units, ","),
+                                                   base::join(frozen_, ","), tolerance_.count()})};
     addresses_.add_notes(board_.notes);
     if (const auto written = writer_.write(board_); !written) {
       base::log(LogLevel::kError, written.error().message);
