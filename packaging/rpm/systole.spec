@@ -171,12 +171,17 @@ bash %{_rpmconfigdir}/brp-compress %{_prefix}
 %check
 %{buildroot}%{_sbindir}/systole --version | grep -F %{version}
 
-%pre common
+# The text of the file follows each script. The accounts already exist before an upgrade, so a refusal has changed nothing.
+%pre cli -f packaging/check-upgrade.sh
+
+%pre remote -f packaging/check-upgrade.sh
+
+%pre common -f packaging/check-upgrade.sh
 getent group haclient >/dev/null || groupadd --system --gid 189 haclient
 getent passwd hacluster >/dev/null ||
     useradd --system --uid 189 --gid haclient --home-dir %{statedir} --shell /sbin/nologin --comment "cluster manager" hacluster
 
-%pre
+%pre -f packaging/check-upgrade.sh
 getent passwd systole-dashboard >/dev/null ||
     useradd --system --gid haclient --home-dir / --shell /sbin/nologin --comment "cluster dashboard" systole-dashboard
 

@@ -195,6 +195,11 @@ def switch(root, packages):
 
 def newer(package, folder):
     """The same package under a later version, as a release would have it; returns its path."""
+    return with_version(package, folder, "{}+next")
+
+
+def with_version(package: pathlib.Path, folder: pathlib.Path, pattern: str) -> pathlib.Path:
+    """The same package under another version; returns its path. In `pattern`, {} stands for the present version."""
     folder.mkdir(parents=True, exist_ok=True)
     content = folder / package.stem
     shutil.rmtree(content, ignore_errors=True)
@@ -202,10 +207,11 @@ def newer(package, folder):
     control = content / "DEBIAN/control"
     text = control.read_text()
     version = next(line.split()[1] for line in text.splitlines() if line.startswith("Version:"))
-    control.write_text(text.replace(f"Version: {version}", f"Version: {version}+next")
-                       .replace(f"(= {version})", f"(= {version}+next)"))
-    target = folder / package.name.replace(f"_{version}_", f"_{version}+next_")
-    run("dpkg-deb", "--root-owner-group", "--build", content, target)
+    other = pattern.format(version)
+    control.write_text(text.replace(f"Version: {version}", f"Version: {other}")
+                       .replace(f"(= {version})", f"(= {other})"))
+    target = folder / package.name.replace(f"_{version}_", f"_{other}_")
+    run("dpkg-deb", "--root-owner-group", "-Znone", "--build", content, target)
     shutil.rmtree(content)
     return target
 

@@ -17,7 +17,7 @@ import traceback
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.package import (bad_days, cluster_commands, containers, fence_devices, fence_levels, first_cluster, first_year,
-                           footprint, foreign_cluster, founding, guests, habits, live, manual, pair, playbook, reconfiguring,
+                           footprint, foreign_cluster, founding, guests, habits, live, manual, pair, refusals, playbook, reconfiguring,
                            remote, scenarios, service_upgrade, service_values, services, streaming, units, witness)
 
 TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
@@ -28,7 +28,7 @@ TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.s
          "tasks": first_year.tasks, "drills": first_year.drills, "streaming": streaming.switch_and_fail_over,
          "tutorial": first_cluster.follow_page_only, **fence_devices.TESTS,
          "reconfigure": reconfiguring.reconfigure, "witness": witness.live_with_witness,
-         "values": service_values.keep_services_as_values, **service_upgrade.TESTS,
+         "values": service_values.keep_services_as_values, **service_upgrade.TESTS, **refusals.TESTS,
          "manual": manual.with_ipmi, "manual-witness": manual.with_witness,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
