@@ -340,6 +340,15 @@ bool waits_for_person(const view::View& view, const view::Problem& problem) {
   }
 }
 
+/// `clone` is "NAME-mirror".
+std::string unconverted_mirror_message(std::string_view clone) {
+  const std::string_view name = clone.substr(0, clone.rfind('-'));
+  return base::cat("The mirror ", name,
+                   " is from release 0.4, and can lose writes in a long split (to convert it, "
+                   "which restarts its service, run systole mirror convert ",
+                   name, ")");
+}
+
 std::string unclean_message(const view::View& view, const view::Problem& problem) {
   const view::Node& node = view.nodes[problem.subject];
   if (!waits_for_person(view, problem)) return node_message(node, problem.kind);
@@ -401,6 +410,8 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kMirrorDiskUnfit:
     case ProblemKind::kMirrorCopiesDiffer:
       return mirror_message(view, view.mirror_copies[problem.subject], problem.kind);
+    case ProblemKind::kMirrorUnconverted:
+      return unconverted_mirror_message(view.resources[problem.subject].id);
     case ProblemKind::kNoRealServer:
       return director_message(view.unserved_directors[problem.subject]);
     case ProblemKind::kLinkDown:

@@ -188,6 +188,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "mirror_disk_unfit";
     case view::ProblemKind::kMirrorCopiesDiffer:
       return "mirror_copies_differ";
+    case view::ProblemKind::kMirrorUnconverted:
+      return "mirror_unconverted";
     case view::ProblemKind::kNoRealServer:
       return "no_real_server";
     case view::ProblemKind::kLeftoverClaim:

@@ -5,10 +5,33 @@
 #include <utility>
 
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 #include "lib/model/records.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
+namespace {
+
+/// The ids tell a mirror that `service add` has made from the user's own DRBD, which
+/// `mirror convert` does not handle.
+void add_unconverted_mirrors(const View& view, std::vector<Problem>& problems) {
+  constexpr std::string_view kSuffix = "-drbd";
+  std::set<ResourceIndex> clones;
+  for (const Resource& each : view.resources) {
+    const std::string& id = each.configured_id;
+    if (!each.agent || !each.parent || !id.ends_with(kSuffix)) continue;
+    const model::AgentTraits traits = model::traits_of_name(*each.agent);
+    const std::string& clone = view.resources[*each.parent].id;
+    if (!traits.is(model::AgentRole::kMirror) || traits.is_native ||
+        clone != id.substr(0, id.size() - kSuffix.size()) + "-mirror" ||
+        !clones.insert(*each.parent).second)
+      continue;
+    problems.push_back(
+        {.kind = ProblemKind::kMirrorUnconverted, .resource = clone, .subject = *each.parent});
+  }
+}
+
+}  // namespace
 
 std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes) {
   std::vector<MirrorCopy> copies;
@@ -72,6 +95,7 @@ void add_mirror_problems(const View& view, std::vector<Problem>& problems) {
     if (report.has_file_system_errors) add(kMirrorFileSystemErrors);
     if (report.differing_kib > 0) add_for_both_copies(kMirrorCopiesDiffer);
   }
+  add_unconverted_mirrors(view, problems);
 }
 
 }  // namespace systole::policy::view

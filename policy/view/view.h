@@ -335,6 +335,7 @@ enum class ProblemKind : std::uint8_t {
   kMirrorDiskUnfit,
   kMirrorCopiesDiffer,
   kNoRealServer,
+  kMirrorUnconverted,  ///< a mirror of release 0.4; the subject is its clone in View::resources
   kLeftoverClaim,
   kStrayUnit,
   kAwaitsRepair,

@@ -4,12 +4,24 @@ import os
 import pathlib
 import shutil
 import unittest
+from xml.etree import ElementTree
 
 from tests.harness import lab as labs
 from tests.lab import image, witness
 from tests.lab.mirror_clients import Clients
-from tests.lab.mirror_site import DB, KIND, SECOND, SECONDS, Site
+from tests.lab.mirror_site import DB, KIND, SECOND, SECONDS, YES, Site
 from tests.lab.mirror_test_case import MirrorTest
+
+CHECK = "check --ignore single-link"
+# The following are as `service add` of release 0.4 wrote them.
+OLD_HANDLERS = 'fence-peer "/usr/lib/drbd/crm-fence-peer.sh";\\n        unfence-peer "/usr/lib/drbd/crm-unfence-peer.sh";'
+OLD_PARAMETERS = {"drbd_resource": "db", "adjust_master_score": "0 0 1000 10000", "ignore_missing_notifications": "true",
+                  "unfence_if_all_uptodate": "true"}
+OLD_REPORTER = """<clone id="db-copies"><meta_attributes id="db-copies-meta">
+<nvpair id="db-copies-retry" name="failure-policy" value="retry"/><nvpair id="db-copies-notify" name="notify" value="true"/>
+</meta_attributes><primitive id="db-copy" class="ocf" provider="systole" type="mirror-state">
+<instance_attributes id="db-copy-values"><nvpair id="db-copy-resource" name="resource" value="db"/></instance_attributes>
+<operations><op id="db-copy-monitor" name="monitor" interval="10s"/></operations></primitive></clone>"""
 
 
 class UpgradeTest(MirrorTest):
@@ -112,3 +124,45 @@ class UpgradeFrom6WithWitness(UpgradeTest):
         self.assertIn("holder=", victim.peer.ask(witness.REPORT))
         victim.start()
         self.assert_whole()
+
+
+class UpgradeOfUnconvertedMirror(UpgradeTest):
+    """A cluster of release 0.6 still has a mirror of release 0.4, with LINBIT's agent."""
+
+    def give_mirror_the_old_agent(self):
+        """The service stops for that."""
+        node = self.primary
+        node.run("crm_attribute --name stop-all-resources --update true && crm_resource --wait", timeout=SECONDS)
+        for each in self.site.nodes:
+            each.run("sed", "-i", f"s|^ *fence-peer .*|        {OLD_HANDLERS}|", "/etc/drbd.d/db.res")
+        resources = ElementTree.fromstring(node.ask("cibadmin --query --scope resources"))
+        primitive = resources.find("clone/primitive[@id='db-drbd']")
+        primitive.attrib.update(provider="linbit", type="drbd")
+        primitive.find("instance_attributes")[:] = [ElementTree.Element("nvpair", id=f"db-{name}", name=name, value=value)
+                                                    for name, value in OLD_PARAMETERS.items()]
+        resources.append(ElementTree.fromstring(OLD_REPORTER))
+        node.run("cibadmin", "--replace", "--scope", "resources", "--xml-text", ElementTree.tostring(resources, "unicode"))
+        node.run("crm_attribute --name stop-all-resources --delete")
+        self.assert_whole()
+
+    def test_it_keeps_running_and_is_a_problem_until_its_conversion(self):
+        """The converted mirror then fails over."""
+        self.give_mirror_the_old_agent()
+        for node in reversed(self.site.roles()):
+            self.install(node)
+            labs.wait_until(lambda on=node: self.site.is_whole() and
+                            [each["kind"] for each in on.status().get("problems", [])] == ["mirror_unconverted"],
+                            SECONDS, lambda on=node: f"the mirror is the only problem: {on.ask('systole status')}", 3)
+            self.clients.wait_for_commits()
+        node = self.site.roles()[0]
+        self.systole(node, "config show --services | systole plan --prune -", "No changes")
+        self.systole(node, CHECK, "systole mirror convert db", code=2)
+        resyncs = node.run("dmesg").stdout.count("Began resync")
+        self.systole(node, f"mirror convert db {YES}")
+        self.assert_whole()
+        self.assertEqual(node.run("dmesg").stdout.count("Began resync"), resyncs)
+        self.assertEqual(self.site.roles()[0], node)
+        self.systole(node, CHECK, "0 errors, 0 warnings")
+        self.systole(node, f"mirror convert db {YES}", "No changes")
+        node.kill()
+        self.assert_whole([node])

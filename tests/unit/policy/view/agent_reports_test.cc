@@ -200,5 +200,31 @@ TEST_F(AgentReports, DirectorsWithoutAnAddressAreDown_OnlyIfNoneHasAServer) {
   EXPECT_EQ(health("db"), Health::kHealthy);
 }
 
+View view_of_drbd(const std::string& clone, const std::string& agent) {
+  const std::string attributes = "id='db-drbd' class='ocf' " + agent + ">";
+  const std::string runs =
+      "<lrm_resource " + attributes + done("db-drbd", "start", 1) + "</lrm_resource>";
+  const policy::Cluster cluster{.resources = base::cat("<clone id='", clone, "'><primitive ",
+                                                       attributes, "</primitive></clone>"),
+                                .history_a = runs,
+                                .history_b = runs};
+  return build_view(plan_for(cluster.xml()).plan);
+}
+
+TEST(UnconvertedMirror, IsOneProblem_AndKeepsRunning) {
+  const View view = view_of_drbd("db-mirror", "provider='linbit' type='drbd'");
+  EXPECT_EQ(view.health, Health::kDegraded);
+  EXPECT_TRUE(view.planned_actions.empty());
+  ASSERT_EQ(view.problems.size(), 1U);
+  EXPECT_EQ(render::name_of(view.problems[0].kind), "mirror_unconverted");
+  EXPECT_THAT(render::problem_message(view, view.problems[0]),
+              HasSubstr("run systole mirror convert db)"));
+}
+
+TEST(UnconvertedMirror, IsNeitherAConvertedOneNorTheUsersOwnDrbd) {
+  EXPECT_TRUE(view_of_drbd("db-mirror", "provider='systole' type='mirror'").problems.empty());
+  EXPECT_TRUE(view_of_drbd("ms-db", "provider='linbit' type='drbd'").problems.empty());
+}
+
 }  // namespace
 }  // namespace systole::policy::view
