@@ -1,6 +1,7 @@
 #include "agents/guard/guard_daemon.h"
 
 #include <sys/stat.h>
+#include <systemd/sd-daemon.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
@@ -19,7 +20,6 @@
 #include "lib/base/log.h"
 #include "lib/daemon/log_sink.h"
 #include "lib/daemon/node_reset.h"
-#include "lib/daemon/service_notify.h"
 #include "lib/model/word_record.h"
 #include "lib/netlink/links.h"
 #include "lib/process/boot_clock.h"
@@ -230,7 +230,7 @@ class GuardDaemon {
     if (held_stop_ticks_ == kSlowTicksOfHeldStop) systemd_thread_.loop().post(force_shutdown);
     // A paused node answers old ARP requests as it resumes, before its kernel removes the address.
     if (!guard_.promises().deposed.empty()) addresses_.announce_again();
-    systemd_thread_.loop().post([] { daemon::notify_service_manager("WATCHDOG=1"); });
+    systemd_thread_.loop().post([] { sd_notify(0, "WATCHDOG=1"); });
   }
 
   /// Services that outlive the cluster manager, as in maintenance, need not have a leased address.

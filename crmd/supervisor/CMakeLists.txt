@@ -14,6 +14,7 @@ systole_library(crmd_supervisor
     sbd_watcher.cc
     shell.cc
   DEPS crmd_supervisor_core lib_base lib_daemon lib_ipc lib_process lib_xml
+  SYSTEM PkgConfig::SYSTEMD
 )
 
 systole_executable(pacemakerd

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
+#include <systemd/sd-daemon.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -18,7 +19,6 @@
 #include "lib/daemon/kill_record.h"
 #include "lib/daemon/log_sink.h"
 #include "lib/daemon/node_reset.h"
-#include "lib/daemon/service_notify.h"
 #include "lib/ipc/credentials.h"
 #include "lib/process/spawn.h"
 #include "lib/process/thread_activity.h"
@@ -205,18 +205,18 @@ void Shell::apply(const effect::Announce& announce) {
   switch (announce.phase) {
     case Phase::kRunning:
       log(LogLevel::kNotice, "all daemons are ready");
-      daemon::notify_service_manager("READY=1\nSTATUS=running");
+      sd_notify(0, "READY=1\nSTATUS=running");
       break;
     case Phase::kShuttingDown:
       log(LogLevel::kNotice, "shutting down");
-      daemon::notify_service_manager("STOPPING=1\nSTATUS=shutting down");
+      sd_notify(0, "STOPPING=1\nSTATUS=shutting down");
       break;
     case Phase::kShutdownComplete:
       log(LogLevel::kNotice, "shutdown complete");
       break;
     case Phase::kWaitForPing:
       log(LogLevel::kNotice, "waiting for sbd before anything is started");
-      daemon::notify_service_manager("STATUS=waiting for sbd");
+      sd_notify(0, "STATUS=waiting for sbd");
       break;
     case Phase::kInit:
     case Phase::kStartingDaemons:

@@ -9,7 +9,6 @@ systole_library(lib_daemon
     process_setup.cc
     protocol_setting.cc
     reset_demand.cc
-    service_notify.cc
     log_queue.cc
     kill_record.cc
     node_reset.cc

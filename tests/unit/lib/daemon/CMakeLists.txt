@@ -4,7 +4,6 @@ systole_test(lib_daemon_test
     log_sink_test.cc
     own_node_test.cc
     process_setup_test.cc
-    service_notify_test.cc
     log_queue_test.cc
   DEPS lib_daemon
 )
