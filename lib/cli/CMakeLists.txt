@@ -23,11 +23,3 @@ systole_library(lib_cli_command
 
 # Apart, since most tools talk to no fencer.
 systole_library(lib_cli_fence_history SOURCES fence_history.cc DEPS lib_cli lib_client)
-
-# Whoever links this gets other global operators new and delete: crm_simulate. Sanitizers have their own.
-if(SYSTOLE_SANITIZE)
-  add_library(lib_cli_short_run INTERFACE)
-else()
-  add_library(lib_cli_short_run OBJECT short_run_new.cc)
-  target_include_directories(lib_cli_short_run PUBLIC ${CMAKE_SOURCE_DIR})
-endif()

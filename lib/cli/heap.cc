@@ -50,10 +50,6 @@ void prepare_heap_for_short_run() {
   populated_heap.end = populated_heap.begin;
 }
 
-bool is_short_run() {
-  return populated_heap.begin != 0;
-}
-
 void* allocate_populated(std::size_t size) {
   void* const memory = std::malloc(size);
   populated_heap.use(reinterpret_cast<std::uintptr_t>(memory), size);

@@ -11,9 +11,6 @@ namespace systole::cli {
 /// of each take milliseconds, while there are nearly always small ones that were used lately.
 void prepare_heap_for_short_run();
 
-/// Whether prepare_heap_for_short_run() has been called.
-bool is_short_run();
-
 /// malloc and realloc, which after prepare_heap_for_short_run() have the pages that they are about
 /// to use given to them many at a time: page by page, to get memory takes half as long again.
 void* allocate_populated(std::size_t size);

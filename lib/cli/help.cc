@@ -92,6 +92,8 @@ Section output_section(const Program& program) {
     add_rows(html, kHtmlOptions);
     section.rows.insert(section.rows.end() - 1, html.rows.begin(), html.rows.end());
   }
+  // --text-fancy has no effect on our own commands. They accept it so that scripts keep working.
+  if (program.name.starts_with("systole ")) section.rows.pop_back();
   return section;
 }
 

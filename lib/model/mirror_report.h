@@ -16,7 +16,6 @@
 /// disk by itself, except in maintenance. A stop of the agent deletes both attributes.
 namespace systole::model {
 
-inline constexpr std::string_view kMirrorAgent = "ocf:systole:mirror";
 /// The name of the mirror follows.
 inline constexpr std::string_view kMirrorReportPrefix = "systole-copy-";
 

@@ -112,8 +112,4 @@ void remove_recorded_values(xml::Element configuration) {
   }
 }
 
-bool is_agent_value(xml::Element configuration, std::string_view name, std::string_view node) {
-  return agent_value_keys(configuration).contains(value_key(name, node));
-}
-
 }  // namespace systole::crmd::change

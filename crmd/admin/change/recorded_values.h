@@ -12,7 +12,4 @@ void keep_recorded_values(xml::Element wanted, xml::Element current, Warnings& w
 
 void remove_recorded_values(xml::Element configuration);
 
-/// Whether an agent has written this cluster property, or this attribute of `node`.
-bool is_agent_value(xml::Element configuration, std::string_view name, std::string_view node = "");
-
 }  // namespace systole::crmd::change

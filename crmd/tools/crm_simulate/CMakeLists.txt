@@ -20,6 +20,6 @@ systole_library(crmd_simulate
 systole_executable(crm_simulate
   OUTPUT crm_simulate
   SOURCES main.cc
-  DEPS crmd_simulate lib_cli lib_cli_short_run lib_xml
+  DEPS crmd_simulate lib_cli lib_xml
   INSTALL sbin COMBINED tools
 )

@@ -84,6 +84,9 @@ def interface(line: str) -> set[str]:
     if "--help" in line:
         for letter, name in re.findall(r"^  (?:(-.), )?(--[\w-]+=?)", done.stdout, re.M):
             found |= {name, f"{letter},{name}" if letter else name}
+        # The help no longer lists this option, which never had an effect.
+        if run(line.replace("--help", "--text-fancy --help")).returncode == 0:
+            found.add("--text-fancy")
     elif done.stdout.startswith("{"):
         found |= set(fields(json.loads(done.stdout)))
     return found
