@@ -205,7 +205,7 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   pass_reports_on(state);
   if (!ours) return;
   if (outcome.verdict && changed_stored(outcome)) {
-    answer_when_durable(state.storage_context(), token, std::move(answer), outcome.after);
+    answer_when_durable(state.storage_context(), token, std::move(answer));
     return;
   }
   state.storage.calls.erase(message.token);
@@ -213,13 +213,6 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
 }
 
 void on_attribute_call(ControllerState& state, const event::AttributeCall& call) {
-  if (call.request.set.starts_with(kUtilizationSet) && state.replica.level < kPacemaker3Level) {
-    state.step().log(base::LogLevel::kWarning,
-                     base::cat("transient utilization ", call.request.name,
-                               " is not set: it needs peer protocol level ", kPacemaker3Level,
-                               "; upgrade all nodes"));
-    return;
-  }
   const bool by_pattern = call.request.name.empty() && !call.request.pattern.empty();
   if (by_pattern && call.request.task != AttributeRequest::Task::kClearFailure) {
     queue_attribute_changes_by_pattern(state.attribute_context(), call.request);
@@ -240,7 +233,7 @@ void on_resource_call(ControllerState& state, const event::ResourceCall& call) {
   }
   if (call.request.task == ResourceRequest::Task::kReleaseClaim && !state.ledger.active) {
     state.out.push_back(effect::ReplyResource{
-        call.token, call.request, unreachable("there are no claims until all nodes are upgraded")});
+        call.token, call.request, unreachable("the controller has not joined the cluster yet")});
     return;
   }
   const auto [parts, notice] = spare_offline_records(state.operation_context(), call.request);

@@ -27,14 +27,13 @@ struct CheckpointBase {
   bool quorate = false;
   Lineage lineage;
   std::string image;
-  std::string ledger;  ///< from level 6 on; the messages would have other effects without it
+  std::string ledger;  ///< the messages would have other effects without it
 };
 
 template <typename Codec>
 void code_checkpoint(Codec& codec, CheckpointBase& v) {
   codec(v.incarnation, v.level, v.round.leader, v.round.process, v.round.count, v.quorate,
-        v.lineage, v.image);
-  if (v.level >= interlock::kProtocolLevel) codec(v.ledger);
+        v.lineage, v.image, v.ledger);
 }
 
 std::string encode_checkpoint_base(const ControllerState& state) {
@@ -66,15 +65,12 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
   copy.agreement.phase = Agreement::Phase::kDone;
   copy.agreement.group = copy.agreement.view = {copy.self()};
   copy.agreement.round = base.round;
-  copy.agreement.level = copy.replica.level = base.level;
-  if (has_interlock(copy.agreement)) {
-    if (!decode_shared_part(base.ledger, copy.ledger))
-      return {base::Errc::kProtocol, "it is damaged"};
-    copy.ledger.adopts = base.level >= base::kAdoptionLevel;
-    copy.ledger.rules = interlock::read_rules(
-        copy.replica.document.root().first_child("configuration"), copy.ledger.adopts);
-    commit_rows(copy.ledger);
-  }
+  copy.agreement.level = base.level;
+  if (!decode_shared_part(base.ledger, copy.ledger))
+    return {base::Errc::kProtocol, "it is damaged"};
+  copy.ledger.rules =
+      interlock::read_rules(copy.replica.document.root().first_child("configuration"));
+  commit_rows(copy.ledger);
   for (auto record = records.begin() + 1; record != records.end(); ++record) {
     base::Result<Message> message = decode(*record);
     if (!message) return message.error();

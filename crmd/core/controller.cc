@@ -75,7 +75,7 @@ void on_started(ControllerState& state, const event::Started& event) {
   state.ledger = interlock::load_ledger(std::exchange(state.boot.claims, {}),
                                         own_name(state.replica, state.self()), event.incarnation);
   if (event.stored) load_stored(state, *event.stored);
-  if (!require_usable_cib(state.replica_context(), event.protocol.highest)) return;
+  if (!require_usable_cib(state.replica_context())) return;
   state.boot.stored.reset();
   state.boot.checkpoint.clear();
   start_lineage(state.storage_context(), event.stored && event.stored->edited_offline);
@@ -176,8 +176,6 @@ struct Handler {
   }
   void operator()(const event::ViewChanged& e) const { handle_view(state, e); }
   void operator()(const event::QuorumChanged& e) const {
-    // No message confirms a request about pending nodes at level 1.
-    if (state.agreement.level == 1) state.members.pending_told = false;
     on_quorum_changed(state.agreement_context(), e);
     check_absent_nodes(state.membership_context());
     tell_quorum(state.membership_context(), state.storage.durability.needed);

@@ -79,7 +79,7 @@ class Controller {
   /// one change of each attribute that there is or that is on its way.
   std::size_t size_by_pattern(const AttributeRequest& change) const;
 
-  /// Nothing during a round, and below the interlock's protocol level.
+  /// Nothing during a round.
   std::optional<std::vector<ClaimView>> claims() const;
   /// The cluster nodes whose claims are not known.
   std::vector<std::string> unknown_nodes() const;

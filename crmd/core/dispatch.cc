@@ -15,8 +15,6 @@
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/node_reports.h"
-#include "crmd/core/operations/old_levels/late_refresh.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/resource_requests.h"
 #include "crmd/core/operations/shown_claims.h"
@@ -42,9 +40,7 @@ struct Applier {
 
   void operator()(const message::Report& m) const { handle_report(state, sender, m); }
   void operator()(const message::CibChange& m) const { on_cib_change(state, sender, m); }
-  void operator()(const message::Durable& m) const {
-    on_durable(state.storage_context(), sender, m);
-  }
+  void operator()(const message::Retired&) const {}
   void operator()(const message::Promised& m) const {
     on_promised(state.storage_context(), sender, m);
   }
@@ -97,7 +93,6 @@ struct Applier {
       shut_down_condemned(state.attribute_context(), m);
   }
   void operator()(const message::Resource& m) const {
-    if (state.shutdown.wished) keep_own_records(state.operation_context());
     if (const auto asked = on_resource(state.operation_context(), sender, m))
       state.questions[m.token] = {*asked, m.request};
     show_claims(state.operation_context(), m.request.resource);
@@ -117,7 +112,6 @@ struct Applier {
     const std::optional<std::string> name = on_remove_node(state.membership_context(), m);
     if (!node || !name) return;
     state.attributes.table.erase_node(*name);
-    reprobe_targets_of_removed(state.operation_context(), node_id(*node));
     update_ledger(state);
   }
   void operator()(const message::NodeNames& m) const { handle_node_names(state, sender, m); }

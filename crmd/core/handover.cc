@@ -10,7 +10,6 @@
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/node_events.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -141,10 +140,7 @@ std::map<NodeNumber, std::string> nodes_that_stay_stopped(const ControllerState&
     // The history of a node that was stopped in maintenance mode is not in the record.
     if (may_run_services(state.replica, node) || !state.replica.names.contains(node)) continue;
     const auto row = state.ledger.rows.find(node_name(state.replica, node));
-    const bool is_empty = state.ledger.active
-                              ? row != state.ledger.rows.end() && row->second.claims.empty()
-                              : !is_target_of_unfinished_migration(state.replica, node);
-    if (!is_empty) continue;
+    if (row == state.ledger.rows.end() || !row->second.claims.empty()) continue;
     nodes[node] = node_name(state.replica, node);
   }
   return nodes;
@@ -244,7 +240,6 @@ void offer_handover(const ControllerState& state, message::Summary& summary) {
 void accept_handovers(ControllerState& state) {
   state.handover.resumes_alone = have_all_others_stayed_stopped(state);
   state.handover.inherited.stopped.clear();
-  if (state.agreement.level < 4) return;
   restore_tickets(state);
   for (const auto& [member, summary] : state.agreement.summaries) {
     for (const auto& [node, name] : summary.handover.stopped) {

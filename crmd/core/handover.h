@@ -8,7 +8,7 @@
 /// controller is left to tell them: the tickets, and which nodes were stopped cleanly.
 ///
 /// Each controller leaves a small record for its successor on the same node. The successors offer
-/// their records in their summaries, and from level 4 on the group accepts those that cannot be
+/// their records in their summaries, and the group accepts those that cannot be
 /// outdated. Decisions 0017 (tickets) and 0033 (stopped nodes) explain the conditions.
 namespace systole::crmd {
 

@@ -11,7 +11,6 @@
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/maintenance_end.h"
 #include "crmd/core/operations/offline_records.h"
-#include "crmd/core/operations/old_levels/first_ledger.h"
 #include "crmd/core/operations/shown_claims.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -23,8 +22,7 @@ namespace systole::crmd {
 namespace {
 
 interlock::Rules configured_rules(const ControllerState& state) {
-  return interlock::read_rules(state.replica.document.root().first_child("configuration"),
-                               state.ledger.adopts);
+  return interlock::read_rules(state.replica.document.root().first_child("configuration"));
 }
 
 interlock::Roll roll_of(const ControllerState& state) {
@@ -34,8 +32,7 @@ interlock::Roll roll_of(const ControllerState& state) {
   for (const xml::Element entry : node_entries(state.replica)) {
     const std::string name =
         known_spelling(state.replica, std::string(entry.attribute_or("uname", "")));
-    const bool only_votes =
-        state.ledger.adopts && rules.voters.contains(std::string(entry.attribute_or("uname", "")));
+    const bool only_votes = rules.voters.contains(std::string(entry.attribute_or("uname", "")));
     const bool is_member =
         !is_remote_entry(entry) && entry.attribute("type") != "ping" && !only_votes;
     if (rules.startup_fencing && is_member && !name.empty() && !rules.remotes.contains(name)) {
@@ -113,29 +110,22 @@ std::string offer_claims(ControllerState& state) {
     members.insert(is_known ? listed : node_name(state.replica, node));
   }
   state.executors.unsaved.clear();
-  interlock::Offer offer = make_offer(state.ledger, members);
-  offer.from_lower_level = state.replica.live && !state.ledger.active;
-  return encode_offer(offer);
+  return encode_offer(make_offer(state.ledger, members));
 }
 
 void merge_claims(ControllerState& state) {
   const Agreement& agreement = state.agreement;
   interlock::Ledger& ledger = state.ledger;
-  ledger.adopts = agreement.level >= base::kAdoptionLevel;
   ledger.rules = configured_rules(state);
   state.operations.probe_pauses.clear();
   state.operations.postponed_leaves.clear();
   const std::string self = node_name(state.replica, state.self());
-  if (agreement.level < interlock::kProtocolLevel) return keep_only_own_row(ledger, self);
   std::map<std::string, interlock::Offer> offers;
   for (const auto& [node, summary] : agreement.summaries) {
     offers[node_name(state.replica, node)] = interlock::decode_offer(summary.claims);
   }
-  const bool is_first = offers.at(node_name(state.replica, agreement.authority)).from_lower_level;
-  const interlock::Rows trusted =
-      is_first ? seed_ledger(state.operation_context(), offers) : handed_over_rows(agreement);
   ledger.own.name = self;
-  merge_offers(ledger, offers, trusted,
+  merge_offers(ledger, offers, handed_over_rows(agreement),
                base::cat(agreement.round.process, ".", agreement.round.count));
   update_ledger(state);
 }

@@ -20,9 +20,6 @@
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/offline_records.h"
-#include "crmd/core/operations/old_levels/late_refresh.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
-#include "crmd/core/operations/old_levels/unseen_migrations.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shown_claims.h"
 #include "crmd/core/replication/ancestry.h"
@@ -71,7 +68,6 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   if (!mark_fenced(state.membership_context(), *node, message)) return false;
   if (state.exiting) return true;
   const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
-  reprobe_unseen_migrations(state.operation_context(), node_id(*node));
   reprobe_disturbed(state.operation_context());
   clear_history(state.operation_context(), *node, cause);
   clear_attributes(state.attribute_context(), *node, cause);
@@ -143,22 +139,18 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
       return;
     }
     // The group waits until the node has left Corosync, not only until its controller has ended.
-    if (state.agreement.level >= 4) return;
+    return;
   }
   if (is_valid && !peer->second.condemned && postpones_leave(state, message.target)) return;
   if (is_valid && message.target == state.self()) {
     // sbd stops watching after a clean shutdown, and a node that is cut off cannot tell the others.
-    if (may_be_counted_as_reset(state.membership_context()) &&
-        (keeps_own_services(state) || has_unrecorded_services(state.operation_context()))) {
+    if (may_be_counted_as_reset(state.membership_context()) && keeps_own_services(state)) {
       state.exiting = true;
       state.out.push_back(effect::Exit{effect::After::kReset,
                                        "this node has lost quorum and still runs resources that "
                                        "are not managed; the other nodes count on its watchdog"});
       return;
     }
-    restore_own_records(state.operation_context());
-    doubt_own_failures(state.operation_context());
-    doubt_own_arrivals(state.operation_context());
     forget_own_failed_connections(state.operation_context());
     send_goodbye(state);
   }

@@ -7,7 +7,6 @@
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/node_reports.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
@@ -59,7 +58,6 @@ void move_record(ControllerState& state, NodeNumber from, NodeNumber to) {
 }  // namespace
 
 void follow_renumbered_nodes(ControllerState& state) {
-  if (state.agreement.level < 4) return;
   for (const auto& [node, summary] : state.agreement.summaries) {
     const auto known = state.replica.names.find(node);
     const bool was_named = known != state.replica.names.end();
@@ -70,7 +68,6 @@ void follow_renumbered_nodes(ControllerState& state) {
                      base::cat("node ", summary.name, " has changed its id from ", former->value(),
                                " to ", node.value()));
     state.attributes.table.erase_node(state.replica.names.at(*former));
-    reprobe_migration_targets(state.operation_context(), node_id(*former));
     erase_record(state, *former);
     const auto displaced = state.members.peers.find(node);
     if (was_named && displaced != state.members.peers.end()) move_record(state, node, *former);

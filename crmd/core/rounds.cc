@@ -16,7 +16,6 @@
 #include "crmd/core/node_changes.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/node_reports.h"
-#include "crmd/core/operations/old_levels/absent_nodes.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/renumbering.h"
 #include "crmd/core/replication/agreement.h"
@@ -64,7 +63,7 @@ void send_summary(ControllerState& state) {
   summary.capacity = state.boot.capacity;
   summary.has_watchdog = state.boot.watchdog > Milliseconds::zero();
   summary.attributes = state.attributes.table.values_of(node_name(state.replica, state.self()));
-  summary.protocol = offered_levels(state.replica, state.boot.protocol);
+  summary.protocol = state.boot.protocol;
   summary.user_digest = user_digest(state.replica.document);
   summary.working = was_working(state);
   summary.roster = state.members.roster;
@@ -84,11 +83,9 @@ base::Result<void> take_over_replica(ControllerState& state) {
   const cib::Document old = state.replica.document.clone();
   if (outdated && agreement.image) {
     OwnReport report = own_report(state.replica, state.operations, state.self());
-    const std::map<NodeNumber, Peer> old_peers = state.members.peers;
     if (auto adopted = adopt_image(state, *agreement.image); !adopted) return adopted;
     state.operations.report = std::move(report);
     report_remote_resources(state.operation_context(), old.root());
-    report_absent_nodes(state.operation_context(), old.root(), old_peers);
   }
   if (agreement.configuration) {
     const Stamp& stamp = agreement.summaries.at(agreement.source).stamp;
@@ -100,7 +97,7 @@ base::Result<void> take_over_replica(ControllerState& state) {
   // The other configuration may lack nodes and properties that the coordinator has added here, and
   // the other replica may have members that have joined without quorum and so have no entry.
   if (outdated || agreement.configuration) state.coordination.described = false;
-  if (!require_usable_cib(state.replica_context(), agreement.level)) return {};
+  if (!require_usable_cib(state.replica_context())) return {};
   adopt_lineage(state.storage_context());
   finish_takeover(state.storage_context(), old);
   return {};
@@ -169,7 +166,6 @@ void handle_summary(ControllerState& state, NodeNumber sender, message::Summary 
       !decide(state.agreement_context()))
     return;
   const Agreement& agreement = state.agreement;
-  fit_members_to_level(state.members, agreement.level);
   if (agreement.authority == state.self() && !agreement.outdated.empty()) {
     state.step().multicast(message::ReplicaImage{agreement.round, encode_image(state)});
   }

@@ -106,8 +106,8 @@ struct EndMessage {
   bool operator==(const EndMessage&) const = default;
 };
 
-/// The protocol levels that the sender supports; see negotiation.h. A fencer that supports level 1
-/// puts the same fields into its SyncMessage instead of sending this.
+/// The protocol levels that the sender supports; see negotiation.h. Only release 0.6 sends this,
+/// ahead of its SyncMessage, if SYSTOLE_PEER_PROTOCOL excludes level 1.
 struct OfferMessage {
   std::uint64_t exchange = 0;
   base::ProtocolRange protocol{};
@@ -158,8 +158,8 @@ struct SyncMessage {
   std::map<NodeNumber, Incarnation> absent{};
   SyncState state;                  ///< empty unless the sender speaks for those that know the same
   std::set<NodeNumber> left_out{};  ///< members that the sender does not hear
-  base::ProtocolRange protocol = base::kReleaseOneProtocol;  ///< as in OfferMessage
-  bool incumbent = true;  ///< as in OfferMessage; assumed of release 1, which does not say
+  base::ProtocolRange protocol{};   ///< as in OfferMessage
+  bool incumbent = true;            ///< as in OfferMessage
   bool operator==(const SyncMessage&) const = default;
 };
 

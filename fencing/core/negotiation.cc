@@ -22,10 +22,6 @@ std::map<NodeNumber, base::ProtocolOffer> valid_offers(const Negotiation& negoti
 
 }  // namespace
 
-bool defers_state(const State& state) {
-  return !state.self.protocol.contains(base::kReleaseOneProtocol.highest);
-}
-
 std::set<NodeNumber> missing_offers(const State& state) {
   std::set<NodeNumber> missing = state.sync.members;
   for (const auto& [sender, offer] : state.negotiation.offers) {

@@ -145,8 +145,7 @@ Schedule schedule_in_force(const State& state) {
     return make_schedule(std::max(state.configuration.turn, kTurnBesideWitness),
                          state.configuration.needs);
   }
-  return state.split.peer_has_profiles ? state.configuration.schedule()
-                                       : make_schedule(state.configuration.turn, {});
+  return state.configuration.schedule();
 }
 
 Hold make_hold(const Context& context, const Operation& operation, const RunOrder& order) {
@@ -286,8 +285,6 @@ void note_split(Context& context) {
   const bool alone = context.state.sync.members.size() == 1;
   if (std::exchange(split.alone, alone) || !alone) return;
   split.since = context.input.steady;
-  if (context.state.negotiation.choice)
-    split.peer_has_profiles = speaks(context.state, base::kAdoptionLevel);
 }
 
 }  // namespace systole::fencing

@@ -52,7 +52,6 @@ struct Split {
   std::map<RunId, Hold> holds;  ///< each of these runs exists, and is in the phase kDelayed
   /// The operation and route that have last used a turn. Their further devices do not wait again.
   std::pair<std::string, std::size_t> started_route;
-  bool peer_has_profiles = true;  ///< an earlier release does not stretch its schedule
   std::string scouted_operation;
   std::map<std::string, ScoutReport> scout_reports;        ///< of that operation, by device
   std::map<std::string, WitnessAttempt> witness_attempts;  ///< by operation

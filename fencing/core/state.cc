@@ -46,8 +46,4 @@ std::string known_spelling(const State& state, const std::string& name) {
   return known && base::equal_ignoring_case(*known, name) ? *known : name;
 }
 
-bool speaks(const State& state, base::ProtocolLevel level) {
-  return state.negotiation.choice && state.negotiation.choice->level >= level;
-}
-
 }  // namespace systole::fencing

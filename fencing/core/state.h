@@ -193,9 +193,6 @@ NodeNumber node_number(const State& state, const std::string& name);
 /// case. That of a stranger stays as it is.
 std::string known_spelling(const State& state, const std::string& name);
 
-/// Whether the fencers have agreed on at least this level.
-bool speaks(const State& state, base::ProtocolLevel level);
-
 /// What the handlers of one event share.
 struct Context {
   State& state;

@@ -105,8 +105,7 @@ void hold_back(Context& context) {
   watch_silence(context);
 }
 
-/// Incompatible members that have sent their state. They may be of release 1 and stay in the group.
-/// The other incompatible members leave it, which starts a new exchange.
+/// Incompatible members that have sent their state. They may not have left the group yet.
 std::set<NodeNumber> incompatible_senders(const State& state) {
   std::set<NodeNumber> nodes;
   if (state.negotiation.choice) nodes = state.negotiation.choice->incompatible;
@@ -130,6 +129,7 @@ std::vector<Operation> with_targets_in_doubt(std::vector<Operation> operations) 
 
 void send_state(Context& context, std::uint64_t exchange) {
   State& state = context.state;
+  state.sync.exchange = exchange;
   SyncMessage message{.exchange = exchange,
                       .name = state.self.name,
                       .incarnation = announced_incarnation(state),
@@ -138,7 +138,6 @@ void send_state(Context& context, std::uint64_t exchange) {
                       .left_out = state.sync.left_out,
                       .protocol = state.self.protocol,
                       .incumbent = state.negotiation.incumbent};
-  message.left_out.merge(incompatible_senders(state));
   for (const NodeNumber member : state.sync.members) message.absent.erase(member);
   if (speaks_for_component(state)) {
     message.state = {.history = state.history.entries(),
@@ -146,16 +145,6 @@ void send_state(Context& context, std::uint64_t exchange) {
                      .backlog = state.sync.carried};
   }
   context.emit(Multicast{std::move(message)});
-}
-
-void begin_exchange(Context& context, std::uint64_t exchange) {
-  State& state = context.state;
-  state.sync.exchange = exchange;
-  if (!defers_state(state)) return send_state(context, exchange);
-  context.emit(Multicast{OfferMessage{.exchange = exchange,
-                                      .protocol = state.self.protocol,
-                                      .incumbent = state.negotiation.incumbent,
-                                      .left_out = state.sync.left_out}});
 }
 
 /// A success that one side knows of stands against a failure on the other, which only says that
@@ -285,9 +274,7 @@ void on_offer(Context& context, NodeNumber sender, const OfferMessage& message) 
   State& state = context.state;
   if (state.negotiation.choice || state.sync.exchange != message.exchange) return;
   state.negotiation.offers.emplace(sender, message);
-  if (!missing_offers(state).empty()) return;
-  choose_protocol(context);
-  if (!state.negotiation.excluded && defers_state(state)) send_state(context, message.exchange);
+  if (missing_offers(state).empty()) choose_protocol(context);
 }
 
 void on_sync(Context& context, NodeNumber sender, const SyncMessage& message) {
@@ -382,7 +369,7 @@ void on_delivery(Context& context, const Delivery& delivery) {
   SyncProgress& sync = context.state.sync;
   if (const auto* mark = std::get_if<MarkMessage>(&delivery.message)) {
     // Of whoever is left out, too: new members do not know that yet, and all must take the same.
-    if (!sync.complete && !sync.exchange) begin_exchange(context, mark->exchange);
+    if (!sync.complete && !sync.exchange) send_state(context, mark->exchange);
   } else if (sync.left_out.count(delivery.sender) > 0) {
     return;
   } else if (const auto* message = std::get_if<SyncMessage>(&delivery.message)) {

@@ -29,7 +29,7 @@ bool is_one_of_several_hosts(const State& state, const Device& device, const std
 void send_power(Context& context, PowerMessage::Kind kind, const Run& run) {
   const State& state = context.state;
   const auto known = state.watchdogs.incarnations.find(node_number(state, run.target));
-  if (!speaks(state, base::kAdoptionLevel) || known == state.watchdogs.incarnations.end()) return;
+  if (!state.negotiation.choice || known == state.watchdogs.incarnations.end()) return;
   context.emit(Multicast{PowerMessage{.kind = kind,
                                       .device = run.device,
                                       .target = known->first,

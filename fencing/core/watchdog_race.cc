@@ -14,7 +14,7 @@ void start_watchdog_race(Context& context, const Operation& operation) {
   const State& state = context.state;
   const auto local = state.devices.find(std::string(kWatchdogDevice));
   if (!operation.plan || local == state.devices.end() || !is_watchdog(local->second.device) ||
-      operation.owner() != state.self.number || !speaks(state, base::kAdoptionLevel) ||
+      operation.owner() != state.self.number || !state.negotiation.choice ||
       state.watchdogs.quorum.two_node ||
       state.sync.members.contains(target_number(state, operation))) {
     return;

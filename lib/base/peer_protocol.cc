@@ -19,7 +19,7 @@ Result<ProtocolRange> parse_protocol_range(std::string_view text) {
       dash == std::string_view::npos ? lowest : parse_integer<ProtocolLevel>(text.substr(dash + 1));
   if (!lowest || !highest || *lowest == 0 || *lowest > *highest) {
     return {Errc::kInvalidArgument,
-            cat("'", text, "' is not a protocol level (such as 2) or range (such as 1-2)")};
+            cat("'", text, "' is not a protocol level (such as 7) or range (such as 7-8)")};
   }
   return ProtocolRange{*lowest, *highest};
 }

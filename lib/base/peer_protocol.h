@@ -27,17 +27,10 @@ struct ProtocolRange {
   bool operator==(const ProtocolRange&) const = default;
 };
 
-/// Release 1 does not advertise a range, so a peer that advertises none has this one.
-inline constexpr ProtocolRange kReleaseOneProtocol{1, 1};
+/// The levels that this release implements. Release 0.6 also implements the levels below 7.
+inline constexpr ProtocolRange kSupportedProtocol{7, 7};
 
-/// From this level on, a refresh and the end of maintenance adopt what really runs, and a node can
-/// be a mere voter.
-inline constexpr ProtocolLevel kAdoptionLevel = 7;
-
-/// The levels that this release implements.
-inline constexpr ProtocolRange kSupportedProtocol{1, kAdoptionLevel};
-
-/// Formats a range as "2" or "1-2".
+/// Formats a range as "7" or "7-8".
 std::string to_string(const ProtocolRange& range);
 
 /// Parses the output of to_string(). Returns kInvalidArgument for any other text, for level 0 and

@@ -198,30 +198,18 @@ base::Result<Document> Document::adopt(xml::Document text, const Schemas* schema
 Outcome Document::apply(const Request& request) {
   if (!modifies(request.operation)) return query(request);
   if (schemas_ == nullptr) return change(request);
-  const bool may_name_4 = names_schema_4(root()) || (request.input && request.input.is("cib"));
-  const bool wants_earlier =
-      request.options.has(kEarlierGrammar) && may_name_4 && request.target != "status";
-  Outcome outcome;
-  if (!wants_earlier) {
-    outcome = change(request);
-    const bool was_refused = !outcome.verdict && outcome.verdict.error().code == Errc::kSchema;
-    // Only a CIB that needs the earlier grammar already is judged by it.
-    if (!was_refused || !fits_earlier_grammar(document_, *schemas_) ||
-        check_schema(document_, schemas_)) {
-      return outcome;
-    }
+  Outcome outcome = change(request);
+  const bool was_refused = !outcome.verdict && outcome.verdict.error().code == Errc::kSchema;
+  // Only a CIB that needs the earlier grammar already is judged by it.
+  if (!was_refused || !fits_earlier_grammar(document_, *schemas_) ||
+      check_schema(document_, schemas_)) {
+    return outcome;
   }
   Document trial(document_.clone(), nullptr);
   Request kept = request;
   kept.options = CallOptions(request.options.bits() & ~CallOptions(CallOption::kDryRun).bits());
   if (!trial.change(kept).changed || !names_schema_4(trial.root())) return change(request);
-  if (!fits_earlier_grammar(trial.xml(), *schemas_)) {
-    if (!wants_earlier) return outcome;
-    outcome.before = outcome.after = version();
-    outcome.verdict =
-        Error{Errc::kSchema, "the CIB does not fit pacemaker-4.0 as the older nodes know it"};
-    return outcome;
-  }
+  if (!fits_earlier_grammar(trial.xml(), *schemas_)) return outcome;
   const Schemas* const schemas = std::exchange(schemas_, nullptr);
   outcome = change(request);
   schemas_ = schemas;

@@ -23,8 +23,7 @@ base::Result<xml::Document> ask_about_claims(const xml::Document& request) {
   if (const auto sent = (*connection)->send(request.compact()); !sent) return sent.error();
   const auto answer = next_answer(**connection, kClaimsTimeout);
   if (!answer && answer.error().code == base::Errc::kTimeout) {
-    return {base::Errc::kTimeout,
-            "the controller did not answer; it is busy, or older than release 0.4"};
+    return {base::Errc::kTimeout, "the controller did not answer; it may be busy"};
   }
   if (!answer) return answer.error();
   const xml::Element data = answer->root().first_child("crm_xml");

@@ -7,7 +7,7 @@ namespace systole::daemon {
 
 /// The peer protocol levels that this node offers: all that this release supports, unless the
 /// environment variable SYSTOLE_PEER_PROTOCOL narrows them. Returns kInvalidArgument if the
-/// variable is malformed or names a level that this release does not support.
+/// variable is malformed or if this release does not support its highest level.
 base::Result<base::ProtocolRange> offered_protocol();
 
 }  // namespace systole::daemon

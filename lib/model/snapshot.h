@@ -94,8 +94,8 @@ struct Snapshot {
   /// The status is a record from a file: changes of parameters that only a live cluster knows in
   /// clear text (secure digests) are tolerated.
   bool from_file = false;
-  /// The controllers use a peer protocol below level 3. Their status can lose an unfinished live
-  /// migration, and the role of an instance that is reloaded, so the plan restarts instead.
+  /// The plan restarts a resource instead of migrating it or reloading a promotable instance. The
+  /// DC asks for that while a migration is stuck.
   bool limited_status = false;
   FailureTimes failure_times;  ///< empty outside the DC
 

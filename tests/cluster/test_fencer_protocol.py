@@ -38,16 +38,16 @@ class FencerProtocol(unittest.TestCase):
         self.lab.children.append(subprocess.Popen(node.command(*fencer_command(protocol))))
         labs.wait_until(lambda: expected in node.log(), 60, f"{node.name} logs '{expected}'")
 
-    def test_an_incompatible_fencer_stays_out_and_the_others_fence(self):
-        """Ranges 1-2 and 1 agree on level 1; a fencer that offers only level 2 stays out."""
+    def test_a_fencer_with_an_unsupported_range_exits_and_the_others_fence(self):
+        """The ranges 1-7 and 7 agree on level 7."""
         node1, node2, node3 = self.lab.nodes
-        self.assertEqual(node3.run(*fencer_command("many"), check=False).returncode, 100)
-        self.start_fencer(node1, "1-2", "ready to fence")
-        self.start_fencer(node2, "1", "ready to fence")
-        self.start_fencer(node3, "2", "this fencer stays out")
+        for protocol in ("many", "1-6", "7-99"):
+            self.assertEqual(node3.run(*fencer_command(protocol), check=False).returncode, 100)
+        self.start_fencer(node1, "1-7", "ready to fence")
+        self.start_fencer(node2, "7", "ready to fence")
         node2.run("stonith_admin", "--register", "device", "--agent", "fence_dummy",
                   "-o", "mode=pass", "-o", "pcmk_host_list=victim")
         node1.run("stonith_admin", "--fence", "victim")
-        self.assertIn("peer protocol level 1", node1.log())
+        self.assertIn("peer protocol level 7", node1.log())
         self.assertNotIn("ready to fence", node3.log())
         self.assertNotIn("going on without it", node1.log() + node2.log())

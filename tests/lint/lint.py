@@ -124,12 +124,11 @@ BANNED_EVERYWHERE = {
 # The agents of lib/model/agent_traits.cc, and the ways in which code could compare a name with theirs.
 AGENT_NAME = r'"(ocf:\w+:)?(filesystem|lvm[\w-]*|drbd|ip|ipaddr2?|ipv6addr|mirror|mirror-state|nfs|lvs|url|reach|\.mount)"'
 AGENT_COMPARISON = re.compile(
-    r'(agent|(?<![.\w])type\b)[\w.>()", -]*?([!=]=\s*([\w:]+\{[^{}]*)?|_with\()(' + AGENT_NAME + r"|model::kMirrorAgent)"
+    r'(agent|(?<![.\w])type\b)[\w.>()", -]*?([!=]=\s*([\w:]+\{[^{}]*)?|_with\()' + AGENT_NAME +
     r"|equal_ignoring_case\([^;&|]*\btype\b[^;&|]*" + AGENT_NAME, re.I)
-# The number of such comparisons that a file may have. The interlock must decide as older releases do at their levels,
-# and the file system agent compares the type of a disk's signature.
-AGENT_COMPARISONS_ALLOWED = {"lib/model/agent_traits.cc": 1, "crmd/core/interlock/rules.cc": 1,
-                             "agents/native/filesystem/identity.cc": 1}
+# The number of such comparisons that a file may have.
+# The file system agent compares the type of a disk's signature.
+AGENT_COMPARISONS_ALLOWED = {"lib/model/agent_traits.cc": 1, "agents/native/filesystem/identity.cc": 1}
 MAX_LINES = 600
 FORMATTED = (".cc", ".h")
 

@@ -109,10 +109,9 @@ long_models() { # the models of the interlock and of the mirror, with Spin
     verb_models
 }
 
-long_mutants() { # planted bugs that the tests must find, and earlier fixes that the interlock must make up for
+long_mutants() { # planted bugs that the tests must find
     install_packages "${build_packages[@]}"
-    go_on python3 -m tests.mutants.run
-    python3 -m tests.mutants.run --earlier-fixes
+    python3 -m tests.mutants.run
 }
 
 long_cluster() { # the cluster tests that the default run skips, except those of the next two stages

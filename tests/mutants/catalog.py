@@ -76,11 +76,8 @@ MUTANTS = [
          "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
     skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);",
          *only(), *TWO_NODES),
-    # This guard runs only below protocol level 6.
-    Mutant("migration-target-is-not-probed", OPERATIONS + "node_reports.cc", "reprobe_migration_targets(state, node_id(node));",
-           "if (!BUG) reprobe_migration_targets(state, node_id(node));", unit_test="crmd_earlier_fixes_test"),
-    Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
-           "if (BUG || !reloads || state.agreement.level < 3)", unit_test="crmd_core_test"),
+    Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads)",
+           "if (BUG || !reloads)", unit_test="crmd_core_test"),
     # Membership.
     Mutant("lost-node-counts-as-shut-down", MEMBERSHIP + "membership.cc", "peer.leaving || peer.state == State::kLeft",
            "BUG || peer.leaving || peer.state == State::kLeft", (*UNGATED, "--splits")),
@@ -155,8 +152,8 @@ MUTANTS = [
            "if (!nodes.empty() && !may_have_missed_joins(state) && !BUG)", (*only("node-changes"), *MAJORITY_OF_THREE),
            Patch(MEMBERSHIP + "roster.cc", "if (!is_listed(state.replica.nodelist, node.number))",
                  "if (!BUG && !is_listed(state.replica.nodelist, node.number))")),
-    Mutant("foreign-node-ids-are-kept", MEMBERSHIP + "node_entries.cc", "if (state.agreement.level < 4 || !nodes_section",
-           "if (BUG || state.agreement.level < 4 || !nodes_section", only("node-changes")),
+    Mutant("foreign-node-ids-are-kept", MEMBERSHIP + "node_entries.cc", "if (!nodes_section",
+           "if (BUG || !nodes_section", only("node-changes")),
     Mutant("renumbered-node-keeps-its-old-entry", "crmd/core/renumbering.cc", "if (!former) continue;",
            "if (BUG || !former) continue;", (*only("node-changes"), *TWO_NODES),
            Patch(REPLICATION + "node_names.cc", "return entry.second == name;", "return !BUG && entry.second == name;")),
@@ -184,7 +181,7 @@ MUTANTS = [
            (*only("one-way"), "--watchdogs", "--nodes", "3", "--resources", "1")),
     Mutant("old-level-is-outvoted", "lib/base/peer_protocol.cc", "if (support(offer.range.highest) > support(choice.level))",
            "if (BUG ? offer.range.highest > choice.level : support(offer.range.highest) > support(choice.level))",
-           only("levels")),
+           unit_test="crmd_core_test"),
     # The history.
     Mutant("history-ignores-a-loss-without-quorum", "lib/history/outages.cc",
            "const bool works = nodes_.works_elsewhere(change);",

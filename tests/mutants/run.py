@@ -1,6 +1,6 @@
 """Plants bugs in a copy of the sources, and checks that the tests find each of them.
 
-usage: python3 -m tests.mutants.run [--earlier-fixes] [--work DIR | --built DIR] [--seeds N] [--jobs N]
+usage: python3 -m tests.mutants.run [--work DIR | --built DIR] [--seeds N] [--jobs N]
                                     [-D VARIABLE=VALUE]... [NAME...]
 
 NAME picks the mutants whose names contain it. "rule-" picks those of the interlock's rules, and "witness-" those of the witness.
@@ -8,9 +8,6 @@ NAME picks the mutants whose names contain it. "rule-" picks those of the interl
 The copy is built once, and an environment variable turns on one bug at a time. The simulator has to find it, unless the mutant
 names a unit test. The same seeds and tests are then run without it, and must pass. The exit status is 1 if a mutant survives,
 if its patch no longer applies, or if such a run fails.
-
---earlier-fixes shows that the interlock makes up for fixes from before it. With its fix turned off, each scripted case must run
-or promote a service twice at protocol level 5, and must pass at level 6. With the fix, it must pass at both.
 """
 
 import argparse
@@ -24,12 +21,11 @@ from pathlib import Path
 
 from tests.mutants import plant, unit_tests
 from tests.mutants.catalog import MUTANTS, Mutant
-from tests.mutants.earlier_fixes import FIXES, PROGRAM
 from tests.mutants.interlock_rules import RULE_MUTANTS
 from tests.mutants.witness_rules import WITNESS_MUTANTS
 
 ROOT = Path(__file__).resolve().parents[2]
-ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *WITNESS_MUTANTS, *(fix.mutant for fix in FIXES)]
+ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *WITNESS_MUTANTS]
 
 
 @dataclass(frozen=True)
@@ -102,21 +98,11 @@ def hunt_all(built: Path, chosen: list[Mutant], seeds: int, pool: ThreadPoolExec
     return found == len(chosen) and all(clean)
 
 
-def check_fixes(built: Path, chosen: list[Mutant], pool: ThreadPoolExecutor) -> bool:
-    """Whether the interlock makes up for each fix that these mutants turn off."""
-    program = built / "tests" / PROGRAM
-    covered = sum(pool.map(lambda fix: unit_tests.is_covered(program, fix), [fix for fix in FIXES if fix.mutant in chosen]))
-    clean = unit_tests.passes_unmutated(program)
-    print(f"the interlock makes up for {covered} of {len(chosen)} fixes")
-    return covered == len(chosen) and clean
-
-
 def main() -> int:
     """Returns the exit status."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--work", type=Path, default=ROOT / "build/mutants", help="the folder for the copy and its build")
     parser.add_argument("--built", type=Path, help="the build folder of a planted copy; nothing is planted or built then")
-    parser.add_argument("--earlier-fixes", action="store_true", help="turn off earlier fixes instead of planting bugs")
     parser.add_argument("--seeds", type=int, default=3000, help="how many seeds a mutant may survive")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="how many processes run at a time")
     parser.add_argument("-D", dest="definitions", action="append", default=[], metavar="VARIABLE=VALUE",
@@ -126,18 +112,17 @@ def main() -> int:
     work = arguments.work.resolve()
     if ROOT.is_relative_to(work) or (work.is_relative_to(ROOT) and not work.is_relative_to(ROOT / "build")):
         parser.error("--work must be below build/ or outside the sources")
-    known = [fix.mutant for fix in FIXES] if arguments.earlier_fixes else MUTANTS + RULE_MUTANTS + WITNESS_MUTANTS
-    chosen = [mutant for mutant in known if not arguments.names or any(name in mutant.name for name in arguments.names)]
+    chosen = [mutant for mutant in ALL_MUTANTS if not arguments.names or any(name in mutant.name for name in arguments.names)]
     if not chosen:
         parser.error("no mutant has such a name")
-    targets = {PROGRAM} if arguments.earlier_fixes else {mutant.unit_test or "systole_sim" for mutant in chosen}
+    targets = {mutant.unit_test or "systole_sim" for mutant in chosen}
     try:
         built = arguments.built or build(work, arguments.jobs, arguments.definitions, targets)
     except plant.StaleMutants as error:
         print(f"These mutants no longer apply; update them in tests/mutants:\n{error}", file=sys.stderr)
         return 1
     with ThreadPoolExecutor(arguments.jobs) as pool:
-        passed = check_fixes(built, chosen, pool) if arguments.earlier_fixes else hunt_all(built, chosen, arguments.seeds, pool)
+        passed = hunt_all(built, chosen, arguments.seeds, pool)
     return 0 if passed else 1
 
 

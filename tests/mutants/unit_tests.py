@@ -1,13 +1,11 @@
 """Judges mutants with unit test programs. The functions that judge also print their results."""
 
 import os
-import re
 import subprocess
 import sys
 from pathlib import Path
 
 from tests.mutants import plant
-from tests.mutants.earlier_fixes import Fix
 
 
 def first_failure(program: Path, mutant: str, tests: str = "*") -> str | None:
@@ -38,18 +36,3 @@ def passes_unmutated(program: Path) -> bool:
     failure = first_failure(program, "")
     print(f"FAILED    without a mutant: {failure}" if failure else f"passed    without a mutant: {program.name}", flush=True)
     return failure is None
-
-
-def is_covered(program: Path, fix: Fix) -> bool:
-    """Whether the case of a fix that is turned off runs a service twice without the interlock, and passes with it."""
-    name = fix.mutant.name
-    twice = re.search(r"TWICE (after .*)", first_failure(program, name, f"*.{name}/5") or "")
-    failure = first_failure(program, name, f"*.{name}/6")
-    what = f"{fix.commit} {name} ({fix.kind})"
-    if failure:
-        print(f"FAILED    {what} at level 6: {failure}", flush=True)
-    elif twice:
-        print(f"covered   {what}: level 5 has it twice {twice[1]}", flush=True)
-    else:
-        print(f"UNPROVEN  {what}: nothing runs twice at level 5", flush=True)
-    return twice is not None and failure is None

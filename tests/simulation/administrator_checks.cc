@@ -58,8 +58,7 @@ void Administrator::check_ticket(const Machine& from) {
            process.has_ever_hung() ||
            at_.network.stable_since(machine->number()) > *ticket_settled_;
   });
-  if (!world_.excuses(Exception::kTicketLost, disturbed) &&
-      !world_.excuses(Exception::kOldLevel, at_.audit.has_seen_level_below(4))) {
+  if (!world_.excuses(Exception::kTicketLost, disturbed)) {
     world_.violate(from.name(), " plans without the ticket, which nobody has revoked");
   }
 }
@@ -97,10 +96,7 @@ void Administrator::check_conflict(const Machine& from, const std::string& overr
   const std::set<std::string> winner = changes_in(cib);
   // The removal of a node is a change of its own.
   if (removed_ != NodeNumber() && !has_node(cib, removed_)) return;
-  const bool ranks_by_version =
-      at_.blueprint.protocol == Protocol::kMixed && at_.audit.has_seen_level_below(2);
-  if (std::includes(loser.begin(), loser.end(), winner.begin(), winner.end()) &&
-      !world_.excuses(Exception::kOldLevel, ranks_by_version)) {
+  if (std::includes(loser.begin(), loser.end(), winner.begin(), winner.end())) {
     world_.violate("the configuration of ", from.name(), " was replaced by its ancestor");
   }
 }

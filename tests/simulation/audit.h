@@ -49,9 +49,6 @@ class Audit {
   }
   /// A DC plans with this CIB.
   void note_unmanaged(xml::Element cib);
-  /// A daemon offers no higher protocol level.
-  void note_level(base::ProtocolLevel level) { lowest_level_ = std::min(lowest_level_, level); }
-  bool has_seen_level_below(base::ProtocolLevel level) const { return lowest_level_ < level; }
 
   /// The operation is judged now, because it may run much later, and the verdict counts only if its
   /// agent runs: the group refuses what a deposed DC sends.
@@ -137,7 +134,6 @@ class Audit {
   const Blueprint& blueprint_;
   const Network& network_;
   std::vector<Services*> hosts_;
-  base::ProtocolLevel lowest_level_ = base::kSupportedProtocol.highest;
   std::set<std::string> released_;
   std::set<std::string> renamed_;
   std::set<std::string> refreshed_;

@@ -143,9 +143,8 @@ bool Audit::excuses_restart(const Blueprint::Constraint& constraint, const Insta
          excuses_renaming(first.primitives.back(),
                           blueprint_.resources[constraint.dependent].primitives.front()) ||
          world_.excuses(Exception::kUnmanaged, dependent.unmanaged_at.has_value()) ||
-         // Owed work is part of the status, and is lost with it. Level 1 records none.
-         world_.excuses(Exception::kOwedWorkLost, dependent.rediscovered) ||
-         world_.excuses(Exception::kOldLevel, has_seen_level_below(2));
+         // Owed work is part of the status, and is lost with it.
+         world_.excuses(Exception::kOwedWorkLost, dependent.rediscovered);
 }
 
 /// A resource must have been started after what it is ordered after.
@@ -187,8 +186,7 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
                           instance.rediscovered || instance.recorded_late > announced || merged ||
                           host->connected_at() > announced;
         if (world_.excuses(Exception::kOwedWorkLost, lost) ||
-            world_.excuses(Exception::kUnmanaged, instance.unmanaged_at > announced) ||
-            world_.excuses(Exception::kOldLevel, has_seen_level_below(2))) {
+            world_.excuses(Exception::kUnmanaged, instance.unmanaged_at > announced)) {
           continue;
         }
         world_.violate(primitive, " on ", host->host(), " never got the post-notification of a ",

@@ -84,15 +84,7 @@ void Audit::note_unmanaged(xml::Element cib) {
 std::string Audit::judge_permission(const Order& order) {
   const xml::Element cib = order.sender.cib;
   const Services& host = *order.host;
-  // Below level 4, a node may keep two entries, and the attributes of only one count.
-  const auto is_hidden = [&] {
-    return has_seen_level_below(4) && has_namesakes(cib, host.host()) &&
-           !is_in_maintenance(cib, {}, *order.resource);
-  };
-  if (is_unmanaged(cib, host, *order.resource) &&
-      !world_.excuses(Exception::kOldLevel, is_hidden())) {
-    return "during maintenance";
-  }
+  if (is_unmanaged(cib, host, *order.resource)) return "during maintenance";
   if (order.task == "migrate_to") return judge_access(cib, *order.target);
   if (order.task != "start" && order.task != "promote" && order.task != "migrate_from") return {};
   if (order.sender.fences.contains(host.host())) return "while that node was being fenced";
@@ -105,9 +97,6 @@ std::string Audit::judge_access(xml::Element cib, const Services& host) {
   const std::string_view devices = value_of(cib, base::cat(kSharedDevice, "-parameters-devices"));
   // A node that has just been fenced runs no agent, unless it is a remote node that boots in time.
   if (host.has_access(devices) || !host.powered()) return {};
-  // An old fencer lets an unfencing join one that has other parameters.
-  if (world_.excuses(Exception::kOldLevel, has_seen_level_below(4) && host.is_unfenced()))
-    return {};
   return base::cat("before ", host.host(), " was unfenced with devices=", devices);
 }
 

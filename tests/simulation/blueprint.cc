@@ -47,8 +47,7 @@ void draw_cluster(const Options& options, Random& random, Blueprint& out) {
   out.only_warns = options.only_warns;
   out.nodes = options.nodes.value_or(draw_nodes(options, random));
   out.quorum = options.quorum.value_or(draw_quorum(options, out.nodes, random));
-  out.protocol =
-      options.protocol.value_or(random.chance(8) ? Protocol::kMixed : Protocol::kCurrent);
+  out.migrates_often = random.chance(8) && allows_more_migrations(options);
   // A watchdog proves nothing where both sides of a split may have quorum.
   const bool one_quorum = out.quorum != QuorumMode::kTwoNode &&
                           out.quorum != QuorumMode::kTwoNodeNoWait &&
@@ -68,8 +67,8 @@ Blueprint::Resource draw_resource(const Blueprint& blueprint, Kind kind, Random&
   Blueprint::Resource out{.id = cat("r", number), .kind = kind};
   if (kind == Kind::kPrimitive) {
     out.primitives = {out.id};
-    // With old levels, Dimension::kLevels draws the migrations.
-    out.migrates = random.chance(25) && blueprint.protocol == Protocol::kCurrent;
+    // Otherwise Dimension::kMigrations draws them.
+    out.migrates = random.chance(25) && !blueprint.migrates_often;
     return out;
   }
   int members = kind == Kind::kGroup ? pick(random, {2, 2, 3}) : 1;

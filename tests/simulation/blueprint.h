@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "lib/base/peer_protocol.h"
 #include "tests/simulation/device_rack.h"
 #include "tests/simulation/options.h"
 #include "tests/simulation/random.h"
@@ -94,7 +93,7 @@ struct Blueprint {
   std::uint32_t nodes = 3;  ///< at the start
   std::uint32_t remotes = 0;
   QuorumMode quorum = QuorumMode::kMajority;
-  Protocol protocol = Protocol::kCurrent;
+  bool migrates_often = false;  ///< it gets Dimension::kMigrations, unless it is basic
   Devices devices = Devices::kShared;
   DeviceRack rack;  ///< instead of `devices`
   bool watchdogs = false;
@@ -108,10 +107,9 @@ struct Blueprint {
   bool witness = false;
   bool only_warns = false;
   NodeChange node_change = NodeChange::kNone;
-  std::vector<base::ProtocolLevel> old_levels = {1};  ///< the highest that an old daemon may offer
-  int capacity = 0;                                   ///< of each node, until the healing
-  std::string placement;                              ///< placement-strategy
-  std::string ticket_loss;                            ///< loss-policy
+  int capacity = 0;         ///< of each node, until the healing
+  std::string placement;    ///< placement-strategy
+  std::string ticket_loss;  ///< loss-policy
   /// The content of the configuration element.
   std::string configuration;
 

@@ -192,18 +192,15 @@ Dimensions draw_dimensions(const Options& options, const Blueprint& blueprint, R
   for (std::size_t i = 0; i < kDimensionNames.size(); ++i) {
     if (random.chance(kDimensionPercent)) drawn.insert(static_cast<Dimension>(i));
   }
-  if (blueprint.protocol == Protocol::kMixed) drawn.insert(Dimension::kLevels);
+  if (blueprint.migrates_often) drawn.insert(Dimension::kMigrations);
   if (options.watchdogs) drawn.erase(Dimension::kUnfencing);
   return drawn;
 }
 
-void add_levels(const Options& options, Random& random, Blueprint& out) {
-  out.protocol = options.protocol.value_or(Protocol::kMixed);
-  if (out.protocol != Protocol::kMixed) return;
-  // Level 4 differs from level 5 only in requests that no simulated client sends.
-  out.old_levels = {1, 2, 3, 5, 6};
-  // Most upgrades begin with one release on all nodes.
-  if (random.chance(75)) out.old_levels = {random.one_of(out.old_levels)};
+void add_migrations(const Options& options, Random& random, Blueprint& out) {
+  if (!allows_more_migrations(options)) return;
+  // Without these draws, each recorded seed with this dimension would get another cluster.
+  if (random.chance(75)) static_cast<void>(random.one_of(std::vector<int>(5)));
   for (Resource& resource : out.resources) {
     if (resource.kind == Blueprint::Kind::kPrimitive) resource.migrates = random.chance(35);
   }
@@ -214,7 +211,7 @@ void add_levels(const Options& options, Random& random, Blueprint& out) {
 void add_dimensions(const Options& options, Random& random, Blueprint& blueprint) {
   using enum Dimension;
   blueprint.dimensions = draw_dimensions(options, blueprint, random);
-  if (blueprint.has(kLevels)) add_levels(options, random, blueprint);
+  if (blueprint.has(kMigrations)) add_migrations(options, random, blueprint);
   if (blueprint.has(kNodeChanges)) blueprint.node_change = draw_node_change(blueprint, random);
   if (blueprint.has(kUnfencing) && blueprint.devices == Blueprint::Devices::kNone) {
     blueprint.devices = Blueprint::Devices::kShared;

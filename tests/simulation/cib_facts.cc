@@ -68,14 +68,6 @@ bool has_node(xml::Element cib, base::NodeNumber number) {
   return static_cast<bool>(section_of(cib, "nodes").first_child("node", base::cat(number.value())));
 }
 
-bool has_namesakes(xml::Element cib, std::string_view name) {
-  int entries = 0;
-  for (const xml::Element entry : section_of(cib, "nodes").children("node")) {
-    if (entry.attribute("uname") == name) ++entries;
-  }
-  return entries > 1;
-}
-
 bool is_granted(xml::Element cib) {
   const xml::Element tickets = cib.first_child("status").first_child("tickets");
   const xml::Element state = tickets ? tickets.first_child("ticket_state", kTicket) : tickets;

@@ -22,8 +22,6 @@ bool is_in_effect(xml::Element cib, const Blueprint& blueprint,
                   const Blueprint::Constraint& constraint);
 /// Whether the nodes section has an entry with this id.
 bool has_node(xml::Element cib, base::NodeNumber number);
-/// Whether the nodes section has several entries with this name.
-bool has_namesakes(xml::Element cib, std::string_view name);
 bool is_granted(xml::Element cib);
 /// Whether the cluster or the node is in maintenance.
 bool is_in_maintenance(xml::Element cib, std::string_view node);

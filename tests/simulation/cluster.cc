@@ -52,7 +52,6 @@ class Cluster : private Surroundings {
   Verdict run();
 
  private:
-  base::ProtocolRange protocol() override;
   RemoteMachine& remote(const std::string& name) override {
     return dynamic_cast<RemoteMachine&>(at_.host(name));
   }
@@ -108,17 +107,6 @@ class Cluster : private Surroundings {
   std::chrono::seconds plan_second_{};  ///< the second in which plans are being counted
   int plans_in_second_ = 0;
 };
-
-base::ProtocolRange Cluster::protocol() {
-  const Protocol offered = at_.blueprint.protocol;
-  const bool old =
-      offered == Protocol::kLevelOne || (offered == Protocol::kMixed && at_.world.chance(40));
-  if (!old) return base::kSupportedProtocol;
-  at_.world.count(Fault::kOldProtocol);
-  const base::ProtocolLevel level = at_.world.extra().one_of(at_.blueprint.old_levels);
-  at_.audit.note_level(level);
-  return {1, level};
-}
 
 void Cluster::plan_requested(Machine& from, crmd::PlanId plan) {
   constexpr int kMostInASecond = 80;
@@ -271,8 +259,6 @@ Verdict simulate(const Options& options) {
   if (options.witness) return run_witness_trial(options);
   Options chosen = options;
   if (options.devices) {
-    // Earlier releases know no profiles.
-    chosen.protocol = Protocol::kCurrent;
     // That check assumes that a fencing takes less than a minute.
     chosen.liveness = false;
   }
@@ -290,8 +276,6 @@ Verdict simulate(const Options& options) {
     chosen.basic = chosen.retries = true;
   }
   if (options.hostile || options.constant_fault) {
-    // Older protocol levels have neither the interlock nor the growing pauses.
-    chosen.protocol = Protocol::kCurrent;
     chosen.history = chosen.liveness = false;
   }
   return Cluster(chosen).run();

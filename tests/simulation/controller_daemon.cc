@@ -76,7 +76,6 @@ void ControllerDaemon::start() {
   started.watchdog = machine_.watchdog();
   started.capacity.processors = machine_.number().value();
   started.stored = disk_.load();
-  started.protocol = machine_.site().surroundings.protocol();
   started.checkpoint = std::exchange(checkpoint_, {});
   started.handover = std::exchange(handover_, {});
   started.respawned = std::exchange(respawned_, true);

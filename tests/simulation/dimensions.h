@@ -20,15 +20,15 @@ enum class Dimension : std::uint8_t {
   kMaintenance,
   kUnfencing,
   kGuests,
-  kOneWay,  ///< the network loses packets in one direction
-  kLevels,  ///< old daemons offer any earlier protocol level, and not only level 1
+  kOneWay,      ///< the network loses packets in one direction
+  kMigrations,  ///< more primitives migrate live
 };
 using Dimensions = std::set<Dimension>;
 
 /// In the order of the enumerators.
 inline constexpr std::array<std::string_view, 11> kDimensionNames = {
     "resource-changes", "node-changes", "anti-colocation", "sets",    "utilization", "tickets",
-    "maintenance",      "unfencing",    "guests",          "one-way", "levels"};
-static_assert(static_cast<std::size_t>(Dimension::kLevels) + 1 == kDimensionNames.size());
+    "maintenance",      "unfencing",    "guests",          "one-way", "migrations"};
+static_assert(static_cast<std::size_t>(Dimension::kMigrations) + 1 == kDimensionNames.size());
 
 }  // namespace systole::simulation

@@ -17,7 +17,6 @@ enum class Exception : std::uint8_t {
   kEditedOrder,
   kCloneInstance,
   kPromotionOrder,
-  kOldLevel,
   kOwedWorkLost,
   kProbedParameter,
   kDemotedParameter,
@@ -35,13 +34,12 @@ enum class Exception : std::uint8_t {
 };
 
 /// In the order of the enumerators.
-inline constexpr std::array<std::string_view, 21> kExceptionNames = {
-    "two-quorums",      "dc-without-quorum", "no-record",       "edited-order",
-    "clone-instance",   "promotion-order",   "old-level",       "owed-work-lost",
-    "probed-parameter", "demoted-parameter", "minority-worked", "renamed",
-    "unseen-stop",      "unmanaged",         "migration-swap",  "unseen-addition",
-    "ticket-lost",      "unlinked-clocks",   "unrecorded",      "late-records",
-    "unsaved-stop"};
+inline constexpr std::array<std::string_view, 20> kExceptionNames = {
+    "two-quorums",       "dc-without-quorum", "no-record",       "edited-order",
+    "clone-instance",    "promotion-order",   "owed-work-lost",  "probed-parameter",
+    "demoted-parameter", "minority-worked",   "renamed",         "unseen-stop",
+    "unmanaged",         "migration-swap",    "unseen-addition", "ticket-lost",
+    "unlinked-clocks",   "unrecorded",        "late-records",    "unsaved-stop"};
 static_assert(static_cast<std::size_t>(Exception::kUnsavedStop) + 1 == kExceptionNames.size());
 
 /// The most runs in 1,000 that may use the exception. A fault that hides behind it raises its rate.
@@ -52,7 +50,6 @@ constexpr std::uint64_t ceiling_of(Exception exception) {
     case Exception::kUnrecorded:
       return 80;
     case Exception::kPromotionOrder:
-    case Exception::kOldLevel:
     case Exception::kRenamed:
     case Exception::kUnlinkedClocks:
       return 25;

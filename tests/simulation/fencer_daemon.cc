@@ -35,8 +35,7 @@ void FencerDaemon::start() {
   state_ = {};
   state_.self = {.number = machine_.number(),
                  .name = machine_.name(),
-                 .incarnation = {.id = machine_.incarnation(), .watchdog = machine_.watchdog()},
-                 .protocol = machine_.site().surroundings.protocol()};
+                 .incarnation = {.id = machine_.incarnation(), .watchdog = machine_.watchdog()}};
   serving_ = false;
   answers_.clear();
   timers_.clear();

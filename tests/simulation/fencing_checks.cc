@@ -72,7 +72,7 @@ bool FencingChecks::is_healthy(Machine& from, Machine& target) const {
 /// A node that has been a member of Corosync for as long as the other controller has run, and whose
 /// own manager has not started, is pending. In larger clusters a third node may know more.
 bool FencingChecks::is_pending(const Machine& from, Machine& target) const {
-  if (at_.blueprint.nodes != 2 || at_.blueprint.protocol != Protocol::kCurrent) return false;
+  if (at_.blueprint.nodes != 2) return false;
   if (&from == &target || !target.powered() || target.first_start()) return false;
   return from.runs_first_controller() && at_.network.quorum(from.number()).members.size() == 2 &&
          at_.network.stable_since(from.number()) < from.first_start();
@@ -101,11 +101,6 @@ void FencingChecks::check(Machine& from, const crmd::effect::Fence& order) {
   } else if (is_pending(from, *target)) {
     world_.violate(order.target, " is fenced although only its manager has not started");
   } else if (has_stopped_cleanly(from, *target)) {
-    // Below level 4, an entry with another id may outlive the record of the node's stop.
-    const bool renumbered = target->number().value() > at_.blueprint.nodes ||
-                            !has_node(from.controller().document().root(), target->number());
-    if (world_.excuses(Exception::kOldLevel, renumbered && at_.audit.has_seen_level_below(4)))
-      return;
     const bool all_saw_it = witnesses_.at(order.target).size() + 1 >= at_.machines.size();
     const bool has_newcomer = std::ranges::any_of(at_.machines, [&](const auto& other) {
       return other->daemon().process().began_at() > target->stopped_at();

@@ -53,9 +53,7 @@ void GroupChecks::check_coordinator(std::uint64_t group, const Members& members)
       const bool reigned = reign_ && other->daemon().process().id() == reign_->process;
       // One that has seen more of what they had in common knows changes that the other does not.
       if (reigned && now.process().alive() && now.process().id() != reign_->process &&
-          now.generation_brought() <= other->daemon().generation_brought() &&
-          // At level 1, the status and its coordinator come with the winning configuration.
-          !world_.excuses(Exception::kOldLevel, at_.audit.has_seen_level_below(2))) {
+          now.generation_brought() <= other->daemon().generation_brought()) {
         world_.violate(member->name(), " believes in coordinator node", coordinator->value(),
                        ", and ", other->name(), " lives, which was it before");
       }
@@ -109,8 +107,7 @@ void GroupChecks::check_node_entries(xml::Element cib) {
   }
   for (const xml::Element node : cib.first_child("configuration").first_child("nodes").children()) {
     const std::string entry = base::cat(node.id(), " ", node.attribute_or("uname", ""));
-    if (node.attribute("type") != "remote" && expected.erase(entry) == 0 &&
-        !world_.excuses(Exception::kOldLevel, at_.audit.has_seen_level_below(4))) {
+    if (node.attribute("type") != "remote" && expected.erase(entry) == 0) {
       world_.violate("the CIB has the stray node entry ", entry, " after healing");
     }
   }

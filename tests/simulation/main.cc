@@ -37,7 +37,6 @@ Runs one simulated cluster for each seed, and ends with 1 if one of them breaks 
   --no-history         do not compare the history with what really happened
 Each seed draws its own cluster. These options fix parts of it:
   --nodes N  --remotes N (each up to 32)  --resources N  --seconds N (of faults)  --watchdogs
-  --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
   --splits             two nodes that only lose contact, with slow and unreachable fence devices
   --devices            the same with levels of devices that are slow, silent, limited or wrong
@@ -47,7 +46,7 @@ Each seed draws its own cluster. These options fix parts of it:
   --basic              draw none of the following dimensions
   --with DIMENSION     add this one to each run, even with --basic; may be repeated:
       resource-changes|node-changes|anti-colocation|sets|utilization|tickets|maintenance|unfencing|
-      guests|one-way|levels
+      guests|one-way|migrations
   --with hostile       corrupt the plans and the status; check only that nothing runs twice, and
                        that everything runs after the healing
   --interlock enforce|warn
@@ -130,16 +129,9 @@ bool parse_number(std::string_view option, std::uint64_t number, Arguments& out)
 }
 
 bool parse_value(std::string_view option, std::string_view value, Arguments& out) {
-  using systole::simulation::Protocol;
   if (option == "--quorum") {
     out.options.quorum = systole::simulation::quorum_mode_named(value);
     return out.options.quorum.has_value();
-  }
-  if (option == "--protocol") {
-    if (value == "1") out.options.protocol = Protocol::kLevelOne;
-    if (value == "mixed") out.options.protocol = Protocol::kMixed;
-    if (value == "current") out.options.protocol = Protocol::kCurrent;
-    return out.options.protocol.has_value();
   }
   if (option == "--with" && value == "hostile") {
     out.options.hostile = true;
@@ -304,10 +296,9 @@ bool summarize_witness(const Totals& totals, const Options& options) {
 bool summarize(const Totals& totals, const Options& options) {
   if (options.witness) return summarize_witness(totals, options);
   // Options that fix a part of the cluster rule some faults out.
-  const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
-                         !options.remotes && !options.faulty && !options.watchdogs &&
-                         !options.splits && !options.constant_fault && !options.hostile &&
-                         !options.basic;
+  const bool all_drawn = !options.nodes && !options.quorum && !options.remotes && !options.faulty &&
+                         !options.watchdogs && !options.splits && !options.constant_fault &&
+                         !options.hostile && !options.basic;
   std::string missing;
   for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
     if (totals.sum.faults.values.at(i) == 0) missing += cat(" ", kFaultNames.at(i));

@@ -10,19 +10,11 @@
 
 namespace systole::simulation {
 
-/// The peer protocol levels that the daemons offer.
-enum class Protocol : std::uint8_t {
-  kCurrent,
-  kLevelOne,  ///< configurations are ranked as in release 1
-  kMixed,     ///< each daemon that starts offers the current levels or older ones
-};
-
 /// One run. What is left out is drawn from the seed.
 struct Options {
   std::uint64_t seed = 1;
   std::optional<std::uint32_t> nodes{};
   std::optional<QuorumMode> quorum{};
-  std::optional<Protocol> protocol{};
   std::optional<std::uint32_t> remotes{};  ///< nodes that are no members of Corosync
   std::optional<int> resources{};          ///< a group or a clone counts as one
   bool watchdogs = false;                  ///< nothing but their watchdogs fences the nodes
@@ -45,5 +37,10 @@ struct Options {
   bool constant_fault = false;  ///< with `retries`, and no fault but that of ConstantFault
   bool witness = false;         ///< two nodes with mirrors and a witness; see witness/trial.h
 };
+
+/// Whether Dimension::kMigrations has an effect.
+inline bool allows_more_migrations(const Options& options) {
+  return !options.devices && !options.hostile && !options.constant_fault;
+}
 
 }  // namespace systole::simulation

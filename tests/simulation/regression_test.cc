@@ -132,8 +132,8 @@ TEST(SimulationRegression, MigrationFromAClockThatWasAhead_DoesNotRestartWithout
   replay({3709, 24068});
 }
 
-TEST(SimulationRegression, MigrationWithMixedLevels_IsNotStartedTwice) {
-  expect_no_violation({.seed = 92794, .with = {Dimension::kLevels}});
+TEST(SimulationRegression, MigrationAmongFaults_IsNotStartedTwice) {
+  expect_no_violation({.seed = 92794, .with = {Dimension::kMigrations}});
 }
 
 TEST(SimulationRegression, MigrateFrom_DoesNotRunWithoutItsMigrateTo) {

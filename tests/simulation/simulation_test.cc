@@ -78,8 +78,8 @@ TEST(Simulation, KeepsItsPromises_LargerClustersInEveryQuorumMode) {
   run_seeds({.seed = 7200, .nodes = 3, .quorum = QuorumMode::kLoweredVotes}, 2);
 }
 
-TEST(Simulation, KeepsItsPromises_MixedProtocolLevels) {
-  run_seeds({.seed = 8000, .nodes = 3, .protocol = Protocol::kMixed}, 3);
+TEST(Simulation, KeepsItsPromises_ManyMigrations) {
+  run_seeds({.seed = 8000, .nodes = 3, .with = {Dimension::kMigrations}}, 3);
 }
 
 TEST(Simulation, KeepsItsPromises_InEveryDimension) {

@@ -5,7 +5,6 @@
 
 #include "crmd/core/wire/effect.h"
 #include "fencing/core/effect.h"
-#include "lib/base/peer_protocol.h"
 
 namespace systole::simulation {
 
@@ -17,8 +16,6 @@ class Surroundings {
  public:
   virtual ~Surroundings() = default;
 
-  /// The protocol levels of a daemon that starts now.
-  virtual base::ProtocolRange protocol() = 0;
   /// The machine behind a connection resource.
   virtual RemoteMachine& remote(const std::string& name) = 0;
   /// Like run_fence_agent(), for a device of Blueprint::rack. False if there is no rack.

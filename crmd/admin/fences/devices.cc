@@ -132,7 +132,7 @@ base::Result<void> put_device(xml::Element configuration, const DevicePlan& devi
                                          metadata);
     // Otherwise a device that was without power for a while would never be monitored again.
     change::set_value(primitive, change::kMeta, "failure-policy", "retry");
-    // A DC of an earlier release knows only this one.
+    // The status then forgets a short outage of the device after one minute, instead of five.
     change::set_value(primitive, change::kMeta, "failure-timeout", "60s");
     if (device.avoids_target) {
       xml::Element ban = change::append_with_id(configuration.first_child("constraints"),

@@ -19,7 +19,7 @@ base::Milliseconds delay_for_power_off(base::Milliseconds power_off, base::Milli
 /// Sets the cautious delay if has_race(), unless some delay decides the race already.
 void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster);
 
-/// The delays of the devices stay, for a node that still runs an older release.
+/// The delays of the devices stay as they are.
 void set_race_delay(xml::Element configuration, base::Milliseconds delay);
 
 /// Empty unless `delay` is shorter than the cautious one.

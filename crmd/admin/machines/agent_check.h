@@ -9,8 +9,7 @@
 
 namespace systole::crmd::machines {
 
-/// With this parameter, an OCF agent runs a probe instead of validate-all. A node with release 0.5
-/// still validates, and never reports kProbeFails.
+/// With this parameter, an OCF agent runs a probe instead of validate-all.
 inline constexpr std::string_view kProbeParameter = "CRM_meta_systole_probe";
 
 /// A resource as one node would run it.

@@ -1,6 +1,7 @@
 #include "crmd/admin/mirrors/disk.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "crmd/admin/mirrors/drbd.h"
 #include "crmd/admin/mirrors/resource_file.h"
@@ -29,27 +30,12 @@ void read_block_rows(std::string_view text, Disk& disk) {
   }
 }
 
-/// A node of release 0.5 knows its disk only by name, and the kernel may give a name such as sdb to
-/// another disk at the next boot.
-std::string lasting_name(machines::Machine& node, const std::string& path, const Disk& disk) {
-  if (path != "/dev/" + disk.kernel_name) return path;
-  const std::string links =
-      node.run({{"udevadm", "info", "--query=symlink", "--name", path}}).value_or("");
-  std::vector<std::string_view> names = base::split(links, " \n");
-  std::erase_if(names, [](std::string_view name) {
-    return !name.starts_with("disk/by-id/") || name.find_first_of("\\\"#;{}") != name.npos;
-  });
-  return names.empty() ? path : base::cat("/dev/", std::ranges::max(names));
-}
-
-mirror::DiskFacts facts_of_signatures(const std::vector<Signature>& signatures) {
-  mirror::DiskFacts facts;
-  for (const Signature& each : signatures) {
-    if (each.type == "drbd") facts.has_metadata = true;
-    if (each.type == "ext4" || each.type == "xfs") facts.file_system = each.uuid;
-  }
-  facts.is_unused = facts.is_half_copied = facts.has_metadata && signatures.size() == 1;
-  return facts;
+base::Result<mirror::DiskFacts> show_disk(machines::Machine& node, std::vector<std::string> words) {
+  const auto shown = ask_about_disk(node, std::move(words));
+  if (!shown) return shown.error();
+  if (const auto facts = mirror::parse_disk_facts(*shown)) return *facts;
+  return {base::Errc::kProtocol,
+          base::cat("the mirror's agent on ", node.name(), " did not describe the disk")};
 }
 
 }  // namespace
@@ -82,22 +68,19 @@ base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& mirr
     if (words.empty()) continue;
     disk.signatures.push_back({std::string(words.front()), std::string(words.back())});
   }
-  const auto shown = ask_about_disk(node, {"show", mirror, path});
-  if (!shown) return shown.error();
-  const std::optional<mirror::DiskFacts> facts = mirror::parse_disk_facts(*shown);
-  disk.facts = facts.value_or(facts_of_signatures(disk.signatures));
-  if (!facts) disk.path = lasting_name(node, path, disk);
+  const auto facts = show_disk(node, {"show", mirror, path});
+  if (!facts) return facts.error();
+  disk.facts = *facts;
   return disk;
 }
 
 base::Result<Disk> inspect_own_disk(machines::Machine& node, const std::string& mirror,
                                     std::string_view text) {
-  const auto shown = ask_about_disk(node, {"show", mirror});
-  if (!shown) return shown.error();
-  const std::optional<mirror::DiskFacts> facts = mirror::parse_disk_facts(*shown);
-  const bool is_found = facts && !facts->path.empty();
+  const auto facts = show_disk(node, {"show", mirror});
+  if (!facts) return facts.error();
+  const bool is_found = !facts->path.empty();
   auto disk = inspect_disk(node, mirror, is_found ? facts->path : disk_in(text, node.name()));
-  if (disk && !is_found) disk->facts.is_proven = !facts && disk->facts.has_metadata;
+  if (disk && !is_found) disk->facts.is_proven = false;
   return disk;
 }
 

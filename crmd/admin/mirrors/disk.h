@@ -24,7 +24,6 @@ struct Disk {
   std::string obstacle{};  ///< such as "is mounted on /srv"; empty if it is free
   bool is_held_by_drbd = false;
   std::vector<Signature> signatures{};
-  /// For a node of release 0.5, it has only what the signatures tell.
   mirror::DiskFacts facts{};
 
   bool is_complete_copy() const;

@@ -48,30 +48,14 @@ base::Result<void> require_drbd(machines::Machine& node) {
                     ", but this command sets up only DRBD 8.4, which Debian's kernel has")};
 }
 
-base::Result<void> require_native_agent(machines::Machine& node) {
-  const auto found = node.list(std::string(mirror::kProgramPath), machines::Depth::kItself);
-  if (!found) return found.error();
-  if (!found->empty()) return {};
-  return {base::Errc::kNoSuchFile,
-          base::cat(node.name(), " has no agent ocf:systole:mirror; upgrade Systole there first")};
-}
-
 base::Result<void> ask_agent(machines::Machine& node, const std::string& name,
                              std::string request) {
   return node.execute({{std::string(mirror::kProgramPath), "ask", name, std::move(request)}});
 }
 
 base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words) {
-  constexpr int kUnknownRequest = 2;
-  if (const auto installed = require_native_agent(node); !installed) {
-    if (installed.error().code == base::Errc::kNoSuchFile) return std::string();
-    return installed.error();
-  }
   words.insert(words.begin(), {std::string(mirror::kProgramPath), "disk"});
-  const machines::Job job{std::move(words)};
-  auto result = node.attempt(job);
-  if (result && result->code == kUnknownRequest) return std::string();
-  return node.output_of(job, std::move(result));
+  return node.run({std::move(words)});
 }
 
 base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words) {

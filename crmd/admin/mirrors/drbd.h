@@ -32,14 +32,10 @@ base::Result<DrbdState> read_drbd_state(machines::Machine& node, const std::stri
 /// kNoSuchFile, with the package to install, unless the node has the tools and the kernel module.
 base::Result<void> require_drbd(machines::Machine& node);
 
-/// kNoSuchFile if the node has an earlier release, without ocf:systole:mirror.
-base::Result<void> require_native_agent(machines::Machine& node);
-
 /// Sends a request of agents/native/mirror/control/channel.h. An error unless the answer is yes.
 base::Result<void> ask_agent(machines::Machine& node, const std::string& name, std::string request);
 
-/// Runs a request of agents/native/mirror/agent/disk_command.h, and returns its output. On a node
-/// of an earlier release it does nothing, and the output is empty.
+/// Runs a request of agents/native/mirror/agent/disk_command.h, and returns its output.
 base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words);
 /// The same without the output.
 base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words);

@@ -248,7 +248,6 @@ Result<void> check_empty(MirrorSetup& setup) {
 }
 
 Result<void> inspect_directories(const MirrorRequest& request, MirrorSide& side) {
-  if (auto installed = require_native_agent(*side.node); !installed) return installed;
   for (const std::string& path : request.directories()) {
     const auto directory = inspect_directory(*side.node, path);
     if (!directory) return directory.error();

@@ -10,7 +10,6 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
-#include "crmd/core/replication/client_request.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
@@ -57,8 +56,7 @@ class StatusWriter {
   bool add(const std::string& name, const Attribute& attribute, const std::string& node,
            const AttributeTable::Value& value) {
     const std::string id = attribute_node_id(state_.replica, node);
-    const bool is_utilization =
-        state_.replica.level >= kPacemaker3Level && attribute.set.starts_with(kUtilizationSet);
+    const bool is_utilization = attribute.set.starts_with(kUtilizationSet);
     const std::string_view tag = is_utilization ? "utilization" : "instance_attributes";
     const std::string named = attribute.set.substr(is_utilization ? kUtilizationSet.size() : 0);
     const std::string set = named.empty() ? base::cat("status-", id) : named;

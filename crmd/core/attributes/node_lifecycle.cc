@@ -42,10 +42,9 @@ void adopt_early_attributes(const AttributeContext& state, NodeNumber node, Caus
 void end_attributes(const AttributeContext& state, NodeNumber node) {
   const std::string name = node_name(state.replica, node);
   const std::vector<message::AttributeValue> values = state.attributes.table.values_of(name);
-  const bool in_maintenance =
-      state.agreement.level >= 4 && std::ranges::any_of(values, [](const auto& one) {
-        return one.name == kMaintenance && !one.is_private && model::is_true(one.value);
-      });
+  const bool in_maintenance = std::ranges::any_of(values, [](const auto& one) {
+    return one.name == kMaintenance && !one.is_private && model::is_true(one.value);
+  });
   if (in_maintenance && values.size() == 1) return;
   clear_attributes(state, node, Cause::kOutside);
   if (in_maintenance) set_attribute(state, name, std::string(kMaintenance), "true");
@@ -62,8 +61,7 @@ void adopt_own_values(const AttributeContext& state) {
     if (known != state.members.peers.end() && has_booted(known->second, summary)) {
       clear_attributes(state, node, Cause::kOutside);
     }
-    if (state.agreement.level >= 4 && known != state.members.peers.end() &&
-        known->second.state == Peer::State::kLeft) {
+    if (known != state.members.peers.end() && known->second.state == Peer::State::kLeft) {
       delete_attribute(state, node_name(state.replica, node), std::string(kMaintenance));
     }
     if (summary.valid)

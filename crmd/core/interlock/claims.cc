@@ -334,12 +334,12 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
     if (!level) {
       const bool was_stopped = claim.level == Level::kNone;
       note_other_result(claim, rule, result);
-      if (was_stopped) claim.only_probed = ledger.adopts && claim.level != Level::kNone;
+      if (was_stopped) claim.only_probed = claim.level != Level::kNone;
       return;
     }
     if (operation.task == "monitor" && *level != Level::kNone) {
       note_found(claim, operation, *level, is_proof);
-      if (ledger.adopts) claim.void_proofs = 0;
+      claim.void_proofs = 0;
       if (is_proof && !claim.departing && can_have_right(ledger, operation)) {
         claim.right = std::max(claim.right, *level);
       }
@@ -349,7 +349,7 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
       lower(claim, *level);
     } else if (*level == Level::kNone && !claim.is_pinned()) {
       // A probe that could not look would give the same answer again.
-      const bool is_futile = ledger.adopts && claim.has_run && is_blind_probe(result);
+      const bool is_futile = claim.has_run && is_blind_probe(result);
       claim.void_proofs += is_futile ? kMostVoidProofs : 1;
     }
   });

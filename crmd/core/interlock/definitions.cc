@@ -15,7 +15,7 @@ void use_definition(const Service& service, Operation& operation) {
 
 void note_configured(Ledger& ledger, const Operation& probe) {
   const Place place{probe.node, probe.resource};
-  if (!ledger.adopts || find_claim(ledger, place) == nullptr) return;
+  if (find_claim(ledger, place) == nullptr) return;
   Claim& claim = ledger.rows.at(place.machine).claims.at(place.resource);
   claim.awaits_probe = false;
   Service configured = service_of(probe);

@@ -10,13 +10,10 @@
 
 #include "crmd/core/interlock/rules.h"
 #include "crmd/core/wire/operation.h"
-#include "lib/base/peer_protocol.h"
 
 /// The ledger says where each service may be running. It is kept outside the CIB, and this folder
 /// sees neither the status nor the planner. doc/internals/interlock.md has the numbered rules.
 namespace systole::crmd::interlock {
-
-inline constexpr base::ProtocolLevel kProtocolLevel = 6;
 
 enum class Level : std::uint8_t { kNone, kActive, kPromoted };
 
@@ -125,11 +122,9 @@ struct OwnPart {
   std::size_t appended = 0;
 };
 
-/// From kProtocolLevel on, everything but `own` is the same on all members. Below it, each node has
-/// only its own row, and nothing is refused.
+/// Once the ledger is active, everything but `own` is the same on all members.
 struct Ledger {
-  bool active = false;
-  bool adopts = false;  ///< the group has base::kAdoptionLevel
+  bool active = false;  ///< false until the first round; the node has only its own row then
   Rules rules;
   Rows rows;
   std::set<std::string> nodes;  ///< the cluster nodes that may run services

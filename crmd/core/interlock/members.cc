@@ -39,13 +39,7 @@ void add_remote_rows(Ledger& ledger, bool are_unused) {
 void fit_claims_to_rules(Ledger& ledger) {
   const Rules& rules = ledger.rules;
   for (auto& [name, row] : ledger.rows) {
-    for (auto& [id, claim] : row.claims) {
-      claim.deleted = rules.find(id) == nullptr;
-      if (ledger.adopts) continue;
-      // Members of release 0.4 must come to the same results.
-      claim.others.clear();
-      claim.awaits_probe = claim.only_probed = false;
-    }
+    for (auto& [id, claim] : row.claims) claim.deleted = rules.find(id) == nullptr;
     const auto remote = rules.remotes.find(name);
     const bool is_remote_row = row.state == State::kRemote;
     std::erase_if(row.claims, [&, &machine = name](const auto& entry) {
@@ -152,16 +146,6 @@ void merge_offers(Ledger& ledger, const std::map<std::string, Offer>& offers, co
   ledger.own.saw_join = ledger.own.row_is_lost = false;
 }
 
-void keep_only_own_row(Ledger& ledger, const std::string& own_name) {
-  Row own;
-  own.claims = std::move(ledger.rows.at(ledger.own.name).claims);
-  ledger.rows = {{own_name, std::move(own)}};
-  ledger.own.name = own_name;
-  ledger.own.copy.reset();
-  ledger.active = false;
-  commit_rows(ledger);
-}
-
 void follow_roll(Ledger& ledger, const Roll& roll) {
   if (!ledger.active) return;
   const bool quorate = roll.quorate || ledger.rules.ignores_quorum;
@@ -204,9 +188,8 @@ std::string fencing_stamp(const Ledger& ledger, const std::string& target) {
 }
 
 bool is_void_fencing(const Ledger& ledger, const std::string& target, const std::string& stamp) {
-  // It was requested below kProtocolLevel.
+  // It was requested before the first round.
   if (stamp.empty()) return false;
-  // Older members cannot read its message.
   if (!ledger.active) return true;
   if (!ledger.rules.enforced) return false;
   const auto row = ledger.rows.find(target);

@@ -18,7 +18,6 @@ struct Offer {
   std::set<std::string> confirmed;  ///< the nodes that a person has declared down
   /// Equal on members that have had one ledger, and have seen nobody join since. Otherwise empty.
   std::string digest;
-  bool from_lower_level = false;
 };
 
 /// What the membership knows.
@@ -32,13 +31,10 @@ struct Roll {
 /// only be given goodbyes.
 Offer make_offer(Ledger& ledger, const std::set<std::string>& members);
 
-/// Ends a round at kProtocolLevel or above. `trusted` is used if nobody has a copy. The call of
+/// Ends a round. `trusted` is used if nobody has a copy. The call of
 /// follow_roll() must come next.
 void merge_offers(Ledger& ledger, const std::map<std::string, Offer>& offers, const Rows& trusted,
                   const std::string& round);
-
-/// Ends a round below kProtocolLevel.
-void keep_only_own_row(Ledger& ledger, const std::string& own_name);
 
 void follow_roll(Ledger& ledger, const Roll& roll);
 

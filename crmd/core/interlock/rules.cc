@@ -98,9 +98,8 @@ std::size_t largest(const std::vector<std::string_view>& values, std::size_t uns
 
 class RuleReader {
  public:
-  RuleReader(xml::Element configuration, bool adopts)
+  explicit RuleReader(xml::Element configuration)
       : configuration_(configuration),
-        adopts_(adopts),
         properties_(configuration, configuration.first_child("crm_config"), nullptr,
                     "cluster_property_set") {}
 
@@ -208,11 +207,6 @@ class RuleReader {
     if (!meta.may_be_true("stateless")) return false;
     if (!meta.may_be("requires", "") && requires_fencing(meta)) return false;
     const bool is_node = !meta.may_be("remote-node", "");
-    if (!adopts_) {
-      // The members that run an older release decide in exactly this way.
-      return !rule.promotable && !is_node &&
-             !base::equal_ignoring_case(rule.agent.type, "filesystem");
-    }
     return model::may_be_stateless(
         {.traits = model::traits_of(rule.agent),
          .is_instance = cib::has_instances(primitive),
@@ -270,7 +264,6 @@ class RuleReader {
   }
 
   xml::Element configuration_;
-  bool adopts_;
   Settings properties_;
   Rules rules_;
 };
@@ -294,8 +287,8 @@ bool is_service(const Agent& agent) {
   return agent.standard != "stonith" && !(agent.provider == "pacemaker" && agent.type == "remote");
 }
 
-Rules read_rules(xml::Element configuration, bool adopts) {
-  return configuration ? RuleReader(configuration, adopts).read() : Rules();
+Rules read_rules(xml::Element configuration) {
+  return configuration ? RuleReader(configuration).read() : Rules();
 }
 
 }  // namespace systole::crmd::interlock

@@ -76,7 +76,7 @@ struct Rules {
 /// Fence devices and connections may be active in several places, and are never gated.
 bool is_service(const Agent& agent);
 
-/// `configuration` is that element of the CIB, or null. `adopts` is Ledger::adopts.
-Rules read_rules(xml::Element configuration, bool adopts);
+/// `configuration` is that element of the CIB, or null.
+Rules read_rules(xml::Element configuration);
 
 }  // namespace systole::crmd::interlock

@@ -16,8 +16,8 @@ void fields(Codec& codec, Service& v) {
   codec(v.agent.standard, v.agent.provider, v.agent.type, v.parameters);
 }
 
-/// Release 0.4 rejects a claim with more fields. The newer fields therefore travel as an entry of
-/// `distinct` that begins with this version mark. No id begins like that, and it sorts first.
+/// The newer fields of a claim travel as an entry of `distinct` that begins with this version mark.
+/// No id begins like that, and it sorts first.
 constexpr std::string_view kClaimExtension = "\n1";
 
 template <typename Codec>
@@ -56,7 +56,8 @@ void fields(Codec& codec, Copy& v) {
 }
 template <typename Codec>
 void fields(Codec& codec, Offer& v) {
-  codec(v.row, v.copy, v.confirmed, v.digest, v.from_lower_level);
+  bool unused = false;  // Release 0.6 expects this field.
+  codec(v.row, v.copy, v.confirmed, v.digest, unused);
 }
 template <typename Codec>
 void fields(Codec& codec, Unsaved& v) {

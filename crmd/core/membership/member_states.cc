@@ -123,7 +123,7 @@ void show_members(const MembershipContext& state, Cause cause) {
     entry.set_attribute("crm-debug-origin", "show_members");
     differs = show(entry, current, "join", wanted.join) || differs;
     differs = show(entry, current, "expected", wanted.expected) || differs;
-    if (state.agreement.level >= 4 && current && state.replica.names.contains(node)) {
+    if (current && state.replica.names.contains(node)) {
       differs = differs || current.attribute("uname") != entry.attribute("uname");
     }
     if (!differs) {

@@ -143,7 +143,7 @@ void settle_members(const MembershipContext& state) {
     const bool was_away = known != members.peers.end() && peer.state != State::kGrace &&
                           peer.state != State::kOverdue;
     // A member with a replica replaces its history by its report, but may die before that.
-    const bool unconfirmed = !summary.valid || (outdated && state.agreement.level >= 4);
+    const bool unconfirmed = !summary.valid || outdated;
     peer.doubtful = unconfirmed && (was_away || peer.doubtful);
     peer.state = outdated ? State::kReporting : State::kMember;
     peer.in_cluster = true;
@@ -207,7 +207,7 @@ void on_given_up(const MembershipContext& state, NodeNumber sender,
   if (found == state.members.peers.end() || is_in_group(found->second)) return;
   Peer& peer = found->second;
   peer.in_cluster = message.in_cluster;
-  // The entry of this node may need a correction too, and level 1 confirms none.
+  // The entry of this node may need a correction too.
   state.members.pending_told = false;
   if (peer.state == State::kGrace || peer.state == State::kOverdue ||
       (peer.state == State::kIncompatible && !message.in_cluster)) {
@@ -260,13 +260,6 @@ bool is_membership_recorded(const Replica& replica, const Agreement& agreement,
                             const LocalQuorum& quorum, const Members& members) {
   return !has_reporters(members) && !seems_shut_down(replica, agreement, members) &&
          are_pending_nodes_shown(replica, agreement, quorum, members);
-}
-
-void fit_members_to_level(Members& members, base::ProtocolLevel level) {
-  if (level > 1) return;
-  for (auto& [node, peer] : members.peers) {
-    if (peer.state == State::kIncompatible) peer.state = State::kGrace;
-  }
 }
 
 std::uint64_t seniority_of_coordinator(const Agreement& agreement, const Members& members) {

@@ -68,9 +68,6 @@ bool has_reporters(const Members& members);
 bool is_membership_recorded(const Replica& replica, const Agreement& agreement,
                             const LocalQuorum& quorum, const Members& members);
 
-/// Replaces the states that a member of this protocol level would not know.
-void fit_members_to_level(Members& members, base::ProtocolLevel level);
-
 /// In the view before this one, as far as its members are in this replica.
 std::uint64_t seniority_of_coordinator(const Agreement& agreement, const Members& members);
 

@@ -22,7 +22,7 @@ struct Peer {
     kLost,       ///< its node is not a member of Corosync any more
     kLeft,       ///< left in good order
     kFenced,     ///< fenced since it was seen
-    /// Level 2: its controller was replaced by one without a common protocol level. The node is a
+    /// Its controller was replaced by one without a common protocol level. The node is a
     /// member of Corosync and may still run resources.
     kIncompatible,
   };

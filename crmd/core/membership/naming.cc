@@ -25,7 +25,7 @@ bool may_name(const MembershipContext& state, NodeNumber node, const std::string
   return !other || !in_view(state.agreement, *other);
 }
 
-/// Below level 4, a node that joins with a new id leaves a record without a name under the old one.
+/// A node that has joined with a new id may have left a record without a name under the old one.
 /// It must not pass for the state of that node, or of the next node that gets the id.
 void drop_nameless_record(const MembershipContext& state, NodeNumber node, const Peer& peer) {
   if (!is_gone_without_goodbye(peer) || !fencing_enabled(state.replica)) {

@@ -109,7 +109,7 @@ void request_deletion(const Step& state, const std::string& path) {
 }
 
 void correct_node_entries(const MembershipContext& state, const std::string& node, const Now& now) {
-  if (state.agreement.level < 4 || !nodes_section(state.replica)) return;
+  if (!nodes_section(state.replica)) return;
   std::string failure;
   // New ids of attribute sets make the configuration invalid if something refers to the old ones.
   for (const SetIds set_ids : {SetIds::kFollowTheNode, SetIds::kStay}) {

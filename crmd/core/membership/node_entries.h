@@ -15,10 +15,10 @@ std::vector<xml::Element> node_entries(const Replica& replica);
 
 bool is_remote_entry(xml::Element entry);
 
-/// Asks the group to delete the element at this XPath. Members of every level apply that.
+/// Asks the group to delete the element at this XPath.
 void request_deletion(const Step& state, const std::string& path);
 
-/// From level 4 on: gives each entry the id and the spelling by which the group knows its name, and
+/// Gives each entry the id and the spelling by which the group knows its name, and
 /// removes further entries of that name or id. Attributes and utilization stay with the name. The
 /// change shows as the cluster's, by way of `node`.
 void correct_node_entries(const MembershipContext& state, const std::string& node, const Now& now);

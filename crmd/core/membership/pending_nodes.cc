@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <set>
 #include <string>
-#include <utility>
 
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
-#include "lib/xml/write.h"
 
 namespace systole::crmd {
 namespace {
@@ -55,7 +53,6 @@ std::set<NodeNumber> lost_before_report(const Replica& replica, const Members& m
   return nodes;
 }
 
-/// This is an ordinary change of the status, so that members of every level apply it.
 void have_lost_nodes_fenced(const MembershipContext& state) {
   const xml::Document status = xml::Document::create("status");
   for (const NodeNumber node : lost_before_report(state.replica, state.members)) {
@@ -86,52 +83,6 @@ void show_as_pending(const MembershipContext& state, NodeNumber node, const Now&
   modify_status(state, status, Cause::kOutside);
 }
 
-/// At level 1 only incompatible nodes are pending: a coordinator of release 1 that takes over would
-/// not maintain the entries.
-std::set<NodeNumber> missing_at_level_one(const Replica& replica, const Agreement& agreement,
-                                          const LocalQuorum& quorum, const Members& members) {
-  const std::set<NodeNumber> shown = shown_as_pending(replica, members);
-  std::set<NodeNumber> nodes = known_as_pending(replica, agreement, quorum, members);
-  std::erase_if(nodes, [&](NodeNumber node) {
-    return !agreement.incompatible.contains(node) || members.peers.contains(node) ||
-           shown.contains(node);
-  });
-  return nodes;
-}
-
-void request_status_change(const MembershipContext& state, CibRequest request) {
-  request.options |= cib::CallOptions(cib::CallOption::kQuorumOverride).bits();
-  request.client = "crmd";
-  state.multicast(message::CibChange{0, state.now, std::move(request)});
-}
-
-/// Level 1 has no message for pending nodes, so this uses ordinary changes of the status. Neither
-/// has an effect if the node has joined by the time it is delivered.
-void tell_at_level_one(const MembershipContext& state) {
-  const std::set<NodeNumber> missing =
-      missing_at_level_one(state.replica, state.agreement, state.quorum, state.members);
-  std::set<NodeNumber> wrong = shown_as_pending(state.replica, state.members);
-  std::erase_if(wrong, [&](NodeNumber node) { return state.quorum.members.contains(node); });
-  wrong.insert(missing.begin(), missing.end());
-  const bool has_lost = !lost_before_report(state.replica, state.members).empty();
-  if (std::exchange(state.members.pending_told, has_lost || !wrong.empty())) return;
-  have_lost_nodes_fenced(state);
-  for (const NodeNumber node : wrong) {
-    CibRequest removal;
-    removal.operation = "cib_delete";
-    removal.section = base::cat(node_state_path(node), "[not(@expected='member')]");
-    removal.options = cib::CallOptions(cib::CallOption::kXpath).bits();
-    request_status_change(state, std::move(removal));
-    if (!missing.contains(node)) continue;
-    const xml::Document status = xml::Document::create("status");
-    CibRequest creation;
-    creation.operation = "cib_create";
-    creation.section = "status";
-    creation.input = xml::to_string(append_pending_entry(state.replica, status.root(), node));
-    request_status_change(state, std::move(creation));
-  }
-}
-
 }  // namespace
 
 bool shows_pending_nodes(const Replica& replica, const Members& members) {
@@ -142,8 +93,6 @@ bool are_pending_nodes_shown(const Replica& replica, const Agreement& agreement,
                              const LocalQuorum& quorum, const Members& members) {
   if (!quorum.known) return true;
   if (!lost_before_report(replica, members).empty()) return false;
-  if (agreement.level == 1)
-    return missing_at_level_one(replica, agreement, quorum, members).empty();
   return known_as_pending(replica, agreement, quorum, members) ==
          shown_as_pending(replica, members);
 }
@@ -151,16 +100,14 @@ bool are_pending_nodes_shown(const Replica& replica, const Agreement& agreement,
 void tell_pending_nodes(const MembershipContext& state) {
   if (!state.agreement.synchronized() || state.exiting || !state.quorum.known) return;
   if (coordinator_of(state.agreement, state.members) != state.self()) return;
-  if (state.agreement.level == 1) {
-    tell_at_level_one(state);
-  } else if (!state.members.pending_told && !are_pending_nodes_shown(state.replica, state.agreement,
-                                                                     state.quorum, state.members)) {
-    state.members.pending_told = true;
-    have_lost_nodes_fenced(state);
-    state.multicast(message::Pending{
-        state.agreement.round, state.now,
-        known_as_pending(state.replica, state.agreement, state.quorum, state.members)});
-  }
+  if (state.members.pending_told ||
+      are_pending_nodes_shown(state.replica, state.agreement, state.quorum, state.members))
+    return;
+  state.members.pending_told = true;
+  have_lost_nodes_fenced(state);
+  state.multicast(message::Pending{
+      state.agreement.round, state.now,
+      known_as_pending(state.replica, state.agreement, state.quorum, state.members)});
 }
 
 std::vector<NodeNumber> on_pending(const MembershipContext& state, NodeNumber sender,

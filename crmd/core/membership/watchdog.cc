@@ -50,7 +50,6 @@ bool is_counted_on(const Replica& replica, NodeNumber self) {
 
 /// The setting by which the others count on this node's watchdog, as "NAME is VALUE", if any.
 std::optional<std::string> watchdog_fencing(const MembershipContext& state) {
-  // The fencers read every spelling at every protocol level.
   const xml::Element root = state.replica.document.root();
   const auto setting =
       cib::property_setting(root, model::property_named("stonith-watchdog-timeout"));

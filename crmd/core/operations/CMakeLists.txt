@@ -17,11 +17,6 @@ systole_core_library(crmd_core_operations
     stream_positions.cc
     gated_orders.cc
     shown_claims.cc
-    old_levels/absent_nodes.cc
-    old_levels/first_ledger.cc
-    old_levels/late_refresh.cc
-    old_levels/migration_guards.cc
-    old_levels/unseen_migrations.cc
     failure_streaks.cc
     lasting_failures.cc
     maintenance_end.cc

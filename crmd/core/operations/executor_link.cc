@@ -97,16 +97,6 @@ void request_doubt_of(const OperationContext& state, xml::Element own_record) {
   request_status_change(state, status);
 }
 
-/// Below level 4, the group erases the record of a resource whose order was lost. No plan probes a
-/// deleted resource, so this asks for the doubt that later levels keep by themselves.
-void request_doubt(const OperationContext& state, const Operation& lost) {
-  if (state.agreement.level >= 4 || lost.node_id != node_id(state.self())) return;
-  if (lost.task == "start" || is_notification(lost)) return;
-  const xml::Element record = recorded_resource(state.replica, lost.node_id, lost.resource);
-  if (!record || is_connection(record) || !may_be_running(record)) return;
-  request_doubt_of(state, record);
-}
-
 void give_up(const OperationContext& state, const Operation& operation) {
   message::Result result;
   result.now = state.now;
@@ -116,7 +106,6 @@ void give_up(const OperationContext& state, const Operation& operation) {
   result.never_ran = true;
   result.concluded = true;
   state.multicast(result);
-  request_doubt(state, operation);
 }
 
 /// Sends the recurring operations again that this node's executor has lost before their first

@@ -11,7 +11,6 @@
 namespace systole::crmd {
 namespace {
 
-constexpr base::ProtocolLevel kStreakLevel = 6;
 /// A resource that fails sooner after its start has not recovered.
 constexpr std::int64_t kWorkingSeconds = 10;
 
@@ -35,7 +34,7 @@ bool has_retry_policy(const Operation& operation) {
 }
 
 void count_in_streak(const OperationContext& state, const Operation& failed, std::int64_t time) {
-  if (state.agreement.level < kStreakLevel || !has_retry_policy(failed)) return;
+  if (!has_retry_policy(failed)) return;
   const std::string name = model::streak_attribute(failed.resource);
   if (had_been_working(state.replica, failed, time)) {
     AttributeQuery query;

@@ -15,8 +15,6 @@
 #include "crmd/core/operations/maintenance_end.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/migration_times.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
-#include "crmd/core/operations/old_levels/unseen_migrations.h"
 #include "crmd/core/operations/probe_parameters.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
@@ -66,7 +64,7 @@ void forget_entry(const OperationContext& state, const std::string& node,
 /// demotion.
 Operation as_recorded(const OperationContext& state, Operation operation) {
   const bool reloads = operation.task == "reload" || operation.task == "reload-agent";
-  if (!reloads || state.agreement.level < 3) return operation;
+  if (!reloads) return operation;
   const xml::Element record =
       recorded_resource(state.replica, operation.node_id, operation.resource);
   const xml::Element last =
@@ -87,7 +85,7 @@ void record_pending(const OperationContext& state, const Operation& operation, c
   append_pending(resource, as_recorded(state, operation),
                  ordered_time(state, operation, wall_seconds(now)));
   write_position(resource, position_of_order(state, operation));
-  if (const std::optional<std::string> target = migration_target_to_mark(state, operation)) {
+  if (const std::optional<std::string> target = recorded_target(state.replica, operation)) {
     xml::Element record =
         append_resources(state.replica, status.root(), *target, *target).append("lrm_resource");
     record.set_attribute("id", operation.resource);
@@ -99,8 +97,8 @@ void record_pending(const OperationContext& state, const Operation& operation, c
 /// An operation that runs once is recorded with the time at which it began, as in Pacemaker. Plans
 /// compare these times across nodes, and the end of a long migrate_to often falls into the same
 /// second as the operation that follows it.
-OperationResult with_recorded_time(const Agreement& agreement, OperationResult result) {
-  if (agreement.level >= 2 && !is_recurring(result.operation) && result.last_run != 0) {
+OperationResult with_recorded_time(OperationResult result) {
+  if (!is_recurring(result.operation) && result.last_run != 0) {
     result.last_rc_change = result.last_run;
   }
   return result;
@@ -118,7 +116,7 @@ void record_result(const OperationContext& state, const OperationResult& result,
                                    (result.rc == 0 || result.rc == kPromotedRc) && key &&
                                    key->target_rc != result.rc;
   const xml::Element resource = append_lrm_resource(resources, result.operation);
-  OperationResult recorded = with_recorded_time(state.agreement, result);
+  OperationResult recorded = with_recorded_time(result);
   recorded.last_rc_change = ordered_time(state, result.operation, recorded.last_rc_change);
   recorded.operation = as_recorded(state, std::move(recorded.operation));
   append_result(resource, recorded, is_failure(result) || unexpectedly_active);
@@ -223,8 +221,7 @@ bool order_loses_role(const Replica& replica, const Operation& operation) {
 
 /// The same for its result. By then only the pending entry has the role.
 bool result_loses_role(const OperationContext& state, const Operation& operation) {
-  return reloads_promotable(operation) &&
-         (state.agreement.level < 3 || !is_recorded_as_pending(state.replica, operation));
+  return reloads_promotable(operation) && !is_recorded_as_pending(state.replica, operation);
 }
 
 /// Records what an agent has answered, and reports the end of the operation. `order` is null if the
@@ -236,24 +233,17 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
   const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
   if (result_loses_role(state, operation)) reprobe_on(state, operation.node, operation.resource);
-  if (order != nullptr) repeat_overtaken_probe(state, operation);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
-  if (order == nullptr) reprobe_after_late_migration(state, operation);
   if (as_expected) doubt_if_only_monitored(state, operation);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
-  if (as_expected && operation.task == "stop" &&
-      !remote_node_of(state.replica, operation.node).empty()) {
-    reprobe_targets_stopped_early(state, operation.node_id, operation.resource);
-  }
   state.report(report::OperationEnded{operation.transition_key, as_expected, order != nullptr});
 }
 
 /// The pending entry has replaced the one that told the resource's state. No plan probes a deleted
 /// resource, so a record has to stay that says that it may be running.
 void reprobe_after_lost_order(const OperationContext& state, const Operation& operation) {
-  reprobe_targets_of_refreshed(state, operation.node_id, operation.resource);
-  if (state.agreement.level >= 4 && operation.task != "start" && !is_connection(operation)) {
+  if (operation.task != "start" && !is_connection(operation)) {
     doubt_resource(state, operation.node_id, operation.resource);
   } else {
     forget_resource(state, operation.node_id, operation.resource, Cause::kOutside);
@@ -265,9 +255,7 @@ void apply_probe_as_started(const OperationContext& state, message::Result messa
                             const Operation& order, bool awaited) {
   Operation& probe = message.result.operation;
   if (may_have_found_resource(message.result) || would_repeat(state, probe)) {
-    if (!state.ledger.adopts) {
-      probe.parameters = order.parameters;
-    } else if (owes_restart(state.replica, order)) {
+    if (owes_restart(state.replica, order)) {
       // The pending entry has the configured agent, whose provider would stay in the record.
       forget_resource(state, order.node_id, order.resource, Cause::kOutside);
     } else {
@@ -324,7 +312,6 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
     reprobe_on(state, operation.node, operation.resource);
   if (!is_notification(operation)) record_pending(state, operation, message.now);
   if (message.target != state.self()) return;
-  note_stop_after_arrival(state, operation);
   if (ends_monitoring(operation)) cancel_recurring_of(state, operation);
   if (is_probe(operation)) cancel_unrecorded_recurring_of(state, operation);
   effect::Execute order{as_executed(state, operation), remote};
@@ -400,7 +387,6 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   }
   if (result.status == OpStatus::kCancelled) {
     if (is_recurring(operation)) recurring_ended(state, operation);
-    if (sender == state.self()) request_plan_for_monitors(state, operation);
     // Another client of the executor can cancel a start or a stop, which then has not been done.
     state.report(
         report::OperationEnded{operation.transition_key, is_recurring(operation), under_way});

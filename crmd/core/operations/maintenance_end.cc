@@ -103,7 +103,7 @@ Maintenance maintenance_in(const interlock::Rules& rules) {
 
 void probe_after_maintenance(const OperationContext& state, const Maintenance& before) {
   const interlock::Ledger& ledger = state.ledger;
-  if (!ledger.active || !ledger.adopts) return;
+  if (!ledger.active) return;
   const Maintenance ended = ended_maintenance(ledger, before);
   if (ended.resources.empty() && ended.nodes.empty()) return;
   for (const auto& [machine, row] : ledger.rows) {

@@ -16,8 +16,7 @@ struct Maintenance {
 
 Maintenance maintenance_in(const interlock::Rules& rules);
 
-/// Call it after the ledger has got new rules, and before show_claims(). It does nothing below
-/// base::kAdoptionLevel.
+/// Call it after the ledger has got new rules, and before show_claims().
 void probe_after_maintenance(const OperationContext& state, const Maintenance& before);
 
 /// Whether the resource was redefined in the maintenance that `probe` follows, and not refreshed. A

@@ -17,12 +17,6 @@ std::optional<std::string> recorded_target(const Replica& replica, const Operati
   return std::nullopt;
 }
 
-std::optional<std::string> migration_target_to_mark(const OperationContext& state,
-                                                    const Operation& operation) {
-  if (state.agreement.level < 3) return std::nullopt;
-  return recorded_target(state.replica, operation);
-}
-
 xml::Element latest_migration_to(const Replica& replica, const Operation& operation) {
   const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
   const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
@@ -33,15 +27,12 @@ xml::Element latest_migration_to(const Replica& replica, const Operation& operat
   return entry && entry.attribute("migrate_target") == operation.node ? entry : xml::Element();
 }
 
-bool speaks_for(const OperationContext& state, const std::string& target) {
-  return coordinator_of(state.agreement, state.members) == state.self() ||
-         target == node_name(state.replica, state.self());
-}
-
-/// Members of every level erase a record on this request.
 void reprobe_on(const OperationContext& state, const std::string& node,
                 const std::string& resource) {
-  if (!speaks_for(state, node)) return;
+  // The node's own controller asks too, because the DC may fail before its request is delivered.
+  if (coordinator_of(state.agreement, state.members) != state.self() &&
+      node != node_name(state.replica, state.self()))
+    return;
   message::Resource order;
   order.now = state.now;
   order.request.task = ResourceRequest::Task::kForget;

@@ -19,17 +19,9 @@ inline constexpr std::string_view kMigrationSource = "migration-source";
 /// The id of the node to which a migrate_to moves the resource, if that node has a record of it.
 std::optional<std::string> recorded_target(const Replica& replica, const Operation& operation);
 
-/// The id of the node whose record is to get kMigrationSource when `operation` begins.
-std::optional<std::string> migration_target_to_mark(const OperationContext& state,
-                                                    const Operation& operation);
-
 /// The migrate_to entry that last moved the operation's resource to its node. Null if there is
 /// none, or if the node's record was erased since.
 xml::Element latest_migration_to(const Replica& replica, const Operation& operation);
-
-/// Whether this node asks for the probes on `target`. The target's controller does so beside the
-/// DC, which may be of a release that does not.
-bool speaks_for(const OperationContext& state, const std::string& target);
 
 /// Has the group erase the record of a resource on the node with that name. Nothing is planned
 /// until that is done.

@@ -5,7 +5,6 @@
 
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
-#include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
@@ -53,17 +52,12 @@ std::int64_t time_after(xml::Element entry, const Operation& operation, std::int
   return std::max(time, std::int64_t{*then} + (same_dc ? 0 : 1));
 }
 
-bool is_ordered_by_time(const Agreement& agreement, xml::Element entry) {
-  return agreement.level < 4 || !recorded_position(entry);
-}
-
 }  // namespace
 
 std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
                           std::int64_t time) {
-  if (state.agreement.level < 3) return time;
   for (const xml::Element entry : earlier_entries(state.replica, operation)) {
-    if (is_ordered_by_time(state.agreement, entry)) time = time_after(entry, operation, time);
+    if (!recorded_position(entry)) time = time_after(entry, operation, time);
   }
   return time;
 }
@@ -71,9 +65,6 @@ std::int64_t ordered_time(const OperationContext& state, const Operation& operat
 OperationResult dated_after_migrations(const OperationContext& state, OperationResult result) {
   const Operation& operation = result.operation;
   if (!shows_absence(result)) return result;
-  // Below level 3, nothing dates the next migrate_to after a time in the future, which could hide
-  // that a resource has arrived. The migrate_to of a connection moves nothing.
-  if (state.agreement.level < 3 && !is_connection(operation)) return result;
   // A result that an executor repeats may really be older than the migration.
   if (!state.operations.in_flight.contains(operation.transition_key)) return result;
   const xml::Element status = state.replica.document.root().first_child("status");
@@ -83,7 +74,7 @@ OperationResult dated_after_migrations(const OperationContext& state, OperationR
     if (!record) continue;
     for (const xml::Element entry : record.children("lrm_rsc_op")) {
       if (!points_to(entry, operation.node) || is_pending(entry)) continue;
-      if (!is_ordered_by_time(state.agreement, entry)) continue;
+      if (recorded_position(entry)) continue;
       result.last_run = time_after(entry, operation, result.last_run);
       result.last_rc_change = time_after(entry, operation, result.last_rc_change);
     }

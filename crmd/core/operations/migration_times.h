@@ -5,13 +5,10 @@
 #include "crmd/core/operations/operation_state.h"
 #include "crmd/core/wire/operation.h"
 
-/// Entries that were recorded below protocol level 4 have no stream position. Plans order the two
-/// ends of a live migration by their times then, unless the transition numbers of one DC tell the
-/// order. These functions keep such times in the true order when the clocks of the nodes differ.
-///
-/// At level 4 they consider only entries that are left from a lower level. Below level 3 they
-/// change nothing, except that dated_after_migrations() still applies to the connections of remote
-/// nodes.
+/// An entry that a release before 0.3 recorded has no stream position, and can outlast rolling
+/// upgrades. Plans order the two ends of a live migration by their times then, unless the
+/// transition numbers of one DC tell the order. These functions keep such times in the true order
+/// when the clocks of the nodes differ.
 namespace systole::crmd {
 
 /// The time to record for the operation: `time`, or later if it follows entries of other nodes

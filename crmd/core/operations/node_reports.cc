@@ -8,8 +8,6 @@
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
-#include "crmd/core/operations/old_levels/unseen_migrations.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/operations/stream_positions.h"
@@ -28,14 +26,8 @@ std::string history_text(const Replica& replica, NodeNumber node) {
   return history ? xml::to_string(history) : std::string();
 }
 
-void erase_history(const OperationContext& state, NodeNumber node, Cause cause) {
-  delete_path(state, node_state_path(node) + "/lrm", cause);
-  state.operations.running.erase(node_id(node));
-}
-
 void replace_history(const OperationContext& state, NodeNumber node, const std::string& text) {
-  reprobe_targets_missing_from(state, node_id(node), text);
-  erase_history(state, node, Cause::kOutside);
+  clear_history(state, node, Cause::kOutside);
   if (text.empty()) return;
   const base::Result<xml::Document> history = xml::Document::parse(text);
   if (!history || !history->root().is("lrm")) {
@@ -47,7 +39,6 @@ void replace_history(const OperationContext& state, NodeNumber node, const std::
   append_node_state(state.replica, status.root(), node).append_copy(history->root());
   note_foreign_entries(state.operations);
   modify_status(state, status, Cause::kOutside);
-  reprobe_forgotten_arrivals(state, node);
 }
 
 /// Whether a recurring operation is on record, but not this failure of it. The executor tells only
@@ -66,7 +57,7 @@ bool is_unrecorded_failure(const Replica& replica, const OperationResult& result
   return is_current;
 }
 
-/// Members of every level only take the receipt of this message, because it concludes no operation.
+/// The members only take the receipt of this message, because it concludes no operation.
 /// Its delivery shows the sender that the group has everything that it has sent before.
 message::Result receipt_only(const Now& now, std::uint64_t receipt) {
   message::Result message;
@@ -88,8 +79,8 @@ void forget_operations(const OperationContext& state, NodeNumber node) {
 }
 
 void clear_history(const OperationContext& state, NodeNumber node, Cause cause) {
-  reprobe_migration_targets(state, node_id(node));
-  erase_history(state, node, cause);
+  delete_path(state, node_state_path(node) + "/lrm", cause);
+  state.operations.running.erase(node_id(node));
 }
 
 OwnReport own_report(const Replica& replica, const Operations& operations, NodeNumber self) {
@@ -128,10 +119,6 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   if (rejoin.booted) {
     // Whatever ran there in the boot before does not run any more.
     forget_operations(state, sender);
-    // A fencing has erased the history, and has had the probes repeated.
-    if (recorded_resources(state.replica, node_id(sender))) {
-      reprobe_unseen_migrations(state, node_id(sender));
-    }
     clear_history(state, sender, Cause::kOutside);
   }
   if (message.replaces_history) {

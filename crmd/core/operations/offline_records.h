@@ -8,7 +8,7 @@
 /// A refresh erases records so that probes replace them. Nothing can be probed on a node that is
 /// offline, but a node that was stopped in maintenance still runs its services. Without their
 /// records they would start elsewhere too. The controller that gets the request leaves these
-/// records out, so the rule holds at every protocol level.
+/// records out.
 namespace systole::crmd {
 
 /// Whether the record is that of a service that may run on when its node's cluster manager ends.

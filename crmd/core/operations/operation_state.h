@@ -64,12 +64,6 @@ struct LastPosition {
   std::optional<std::uint64_t> value;  ///< absent: it has to be read again
 };
 
-/// The transition keys of a migrate_to, and of a stop on its target that was ordered after its end.
-struct StopAfterArrival {
-  std::string migration;
-  std::string stop;
-};
-
 /// After a probe that a refusal has caused.
 struct ProbePause {
   Milliseconds until{};  ///< by the DC's steady clock
@@ -111,9 +105,6 @@ struct Operations {
   /// Stops and demotions that were in flight when their node was lost, by the name of that node.
   /// They are kept until it gets its next order.
   std::multimap<std::string, InFlight> abandoned;
-  /// Of this node, by resource. It is needed only for migrations without a stream position.
-  std::map<std::string, StopAfterArrival> stops_after_arrival;
-  std::map<std::string, std::string> kept_records;  ///< XML by resource; see late_refresh.h
 };
 
 /// The executors that this node gives orders to.
@@ -135,11 +126,6 @@ struct OperationContext : AttributeContext {
   Executors& executors;
   interlock::Ledger& ledger;
 };
-
-/// The guards in old_levels/ do nothing then.
-inline bool has_interlock(const Agreement& agreement) {
-  return agreement.level >= interlock::kProtocolLevel;
-}
 
 /// Notes an operation whose result will never come, although its agent may still run.
 void abandon(Operations& operations, const InFlight& flight);

@@ -11,7 +11,7 @@
 namespace systole::crmd {
 
 std::optional<Operation> probe_as_started(const OperationContext& state, const Operation& order) {
-  if (state.agreement.level < 4 || !is_probe(order) || is_connection(order)) return std::nullopt;
+  if (!is_probe(order) || is_connection(order)) return std::nullopt;
   const auto running = state.operations.running.find(order.node_id);
   if (running == state.operations.running.end() || !running->second.contains(order.resource)) {
     return std::nullopt;
@@ -24,7 +24,7 @@ std::optional<Operation> probe_as_started(const OperationContext& state, const O
 
 Operation as_executed(const OperationContext& state, const Operation& order) {
   Operation operation = probe_as_started(state, order).value_or(order);
-  if (!state.ledger.adopts || (!is_probe(order) && order.task != "stop")) return operation;
+  if (!is_probe(order) && order.task != "stop") return operation;
   const interlock::Claim* const claim = find_claim(state.ledger, {order.node, order.resource});
   if (claim != nullptr && claim->is_definite() && !claim->others.empty())
     use_definition(claim->service, operation);
@@ -34,13 +34,13 @@ Operation as_executed(const OperationContext& state, const Operation& order) {
 bool had_other_definition(const OperationContext& state, const Operation& order,
                           const Operation& executed) {
   if (probe_as_started(state, order)) return true;
-  return state.ledger.adopts && is_probe(order) && !executed.type.empty() &&
+  return is_probe(order) && !executed.type.empty() &&
          interlock::service_of(executed).agent != interlock::service_of(order).agent;
 }
 
 bool would_repeat(const OperationContext& state, const Operation& probe) {
   const interlock::Claim* const claim = find_claim(state.ledger, {probe.node, probe.resource});
-  return state.ledger.adopts && claim != nullptr && claim->is_definite() &&
+  return claim != nullptr && claim->is_definite() &&
          is_same_service(claim->service, interlock::service_of(probe));
 }
 

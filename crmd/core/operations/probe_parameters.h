@@ -7,10 +7,10 @@
 
 /// A resource is refreshed after its parameters were changed, and before it was restarted. A probe
 /// with the new address or directory can miss what still runs, and the old one would never be
-/// stopped. From protocol level 4 on, such a probe first runs with the parameters of the start.
+/// stopped. Such a probe therefore first runs with the parameters of the start.
 ///
 /// If it finds nothing, somebody has stopped or reconfigured the service by hand, and the next
-/// probe has the current parameters. From base::kAdoptionLevel on, the claim keeps both
+/// probe has the current parameters. The claim keeps both
 /// definitions, with their agents; see crmd/core/interlock/definitions.h.
 namespace systole::crmd {
 

@@ -5,7 +5,6 @@
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -130,18 +129,13 @@ bool remote_node_fenced(const OperationContext& state, const message::Fenced& me
   const xml::Element resources =
       cib::find_section(state.replica.document.root(), *cib::section_named("resources"));
   const bool connected = resources && has_connection_resource(resources, name);
-  // Without a record the node counts as never seen, and every plan would fence it again.
-  if (!node_state(state.replica, name) && (!connected || state.agreement.level < 3)) {
-    if (connected && awaited) request_status_change(state, node_state_update(name, "false", "1"));
-    return true;
-  }
+  // Without a record, a configured node counts as never seen, and every plan would fence it again.
+  if (!node_state(state.replica, name) && !connected) return true;
   // A guest is fenced by the plan alone.
   const bool expected = !connected || awaited;
   const Cause cause = expected ? Cause::kExpected : Cause::kOutside;
   // The plan has held back what waited for a probe there.
   if (has_doubts(state.replica, name)) state.report(report::PlanNeeded{Urgency::kAfterwards});
-  reprobe_targets_stopped_early(state, name, {});
-  reprobe_migration_targets(state, name);
   delete_path(state, path + "/lrm", cause);
   state.operations.running.erase(name);
   delete_path(state, path + "/transient_attributes", cause);
@@ -198,15 +192,6 @@ void connection_changed(const OperationContext& state, const Operation& operatio
   }
 }
 
-void request_plan_for_monitors(const OperationContext& state, const Operation& cancelled) {
-  const std::string name = remote_node_of(state.replica, cancelled.node);
-  if (state.agreement.level >= 3 || name.empty() || !node_state(state.replica, name)) return;
-  const xml::Document status = node_state_update(name, nullptr, nullptr);
-  status.root().first_child().set_attribute(
-      "crm-debug-origin", base::cat("cancelled ", cancelled.key, " at ", state.now.wall.count()));
-  request_status_change(state, status);
-}
-
 void show_connections_of(const OperationContext& state, NodeNumber holder) {
   const xml::Element resources = recorded_resources(state.replica, node_id(holder));
   if (!resources) return;
@@ -218,11 +203,7 @@ void show_connections_of(const OperationContext& state, NodeNumber holder) {
     // A fencing may have come after that connection, whose monitor then fails.
     const xml::Element known = node_state(state.replica, name);
     if (known && known.attribute_or("node_fenced", "0") != "0") continue;
-    if (state.agreement.level >= 3) {
-      write_node_state(state, name, "true", "0", Cause::kOutside);
-    } else if (known && known.attribute("in_ccm") == "false" && holder == state.self()) {
-      request_status_change(state, node_state_update(name, "true", nullptr));
-    }
+    write_node_state(state, name, "true", "0", Cause::kOutside);
   }
 }
 
@@ -296,7 +277,7 @@ void on_operation_lost(const OperationContext& state, const message::OperationLo
   if (!state.operations.in_flight.contains(operation.transition_key) &&
       is_recorded_as_pending(state.replica, operation)) {
     // The resource may have arrived on the target, and only this entry names that.
-    if (operation.task == "migrate_to" && state.agreement.level >= 3) {
+    if (operation.task == "migrate_to") {
       fail_lost_migration(state, message);
     } else {
       forget_operation(state, operation);

@@ -37,10 +37,6 @@ bool is_connection(const model::GraphResource& resource);
 /// An operation of a connection ended well: the node is there, or is not any more.
 void connection_changed(const OperationContext& state, const Operation& operation);
 
-/// Below level 3, the DC may be one that does not plan when a monitor on a remote node was
-/// cancelled in order to be started again. This makes a change that it does plan for.
-void request_plan_for_monitors(const OperationContext& state, const Operation& cancelled);
-
 /// The node has brought its history from another partition. The remote nodes that it has connected
 /// there are shown as connected here, too.
 void show_connections_of(const OperationContext& state, NodeNumber holder);

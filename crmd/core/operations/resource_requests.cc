@@ -8,8 +8,6 @@
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/old_levels/late_refresh.h"
-#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -69,10 +67,6 @@ void forget_at_executor(const OperationContext& state, const std::string& node,
   }
 }
 
-void restore_doubts(const OperationContext& state, const xml::Document& doubts) {
-  if (doubts.root().first_child()) modify_status(state, doubts, Cause::kOutside);
-}
-
 void forget_all(const OperationContext& state, const std::string& node, const Actor& actor) {
   const std::string id = attribute_node_id(state.replica, node);
   if (id.find('\'') != std::string::npos) return;
@@ -81,20 +75,14 @@ void forget_all(const OperationContext& state, const std::string& node, const Ac
   if (node == node_name(state.replica, state.self()) || state.executors.remote.contains(node)) {
     forget_at_executor(state, node, id);
   }
-  reprobe_targets_of_refreshed(state, id, {});
-  const xml::Document doubts = doubts_after_refresh(state, node, {});
   delete_path(state, path, Cause::kOutside);
-  restore_doubts(state, doubts);
 }
 
 void forget_one(const OperationContext& state, const ResourceRequest& request) {
   const std::string id = attribute_node_id(state.replica, request.node);
   state.operations.requested_probes.erase({request.node, request.resource});
   if (request.resource.empty()) return;
-  reprobe_targets_of_refreshed(state, id, request.resource);
-  const xml::Document doubts = doubts_after_refresh(state, request.node, request.resource);
   forget_resource(state, id, request.resource, Cause::kOutside);
-  if (!request.cib_only) restore_doubts(state, doubts);
 }
 
 void reprobe(const OperationContext& state, const ResourceRequest& request) {
@@ -159,7 +147,6 @@ std::optional<NodeNumber> on_resource(const OperationContext& state, NodeNumber 
       // The doubt may change nothing, and then only this report ends the wait for a plan.
       if (state.operations.requested_probes.erase({request.node, request.resource}) != 0)
         state.report(report::PlanNeeded{Urgency::kHard});
-      reprobe_targets_of_refreshed(state, request.node, request.resource);
       doubt_resource(state, request.node, request.resource);
       break;
     case Task::kFail:

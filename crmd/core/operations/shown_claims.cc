@@ -52,8 +52,7 @@ class Doubts {
     const bool as_configured = rule != nullptr && (claim.unsure || claim.assumed);
     if (!as_configured) state_.operations.running[id][place.resource] = claim.service.parameters;
     // Plans probe only a doubt with the configured agent. The probe then gets that of the claim.
-    const bool is_probed = rule != nullptr && state_.ledger.adopts;
-    const interlock::Agent& agent = as_configured || is_probed ? rule->agent : claim.service.agent;
+    const interlock::Agent& agent = rule != nullptr ? rule->agent : claim.service.agent;
     const xml::Document record = xml::Document::create("lrm_resource");
     record.root().set_attribute("id", place.resource);
     record.root().set_attribute("type", agent.type);

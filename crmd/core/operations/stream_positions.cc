@@ -72,37 +72,33 @@ std::optional<std::uint64_t> recorded_position(xml::Element entry) {
                                       entry.attribute_or("transition-key", ""));
 }
 
-std::optional<std::uint64_t> position_of_order(const OperationContext& state,
-                                               const Operation& operation) {
-  if (state.agreement.level < 4) return std::nullopt;
+std::uint64_t position_of_order(const OperationContext& state, const Operation& operation) {
   // The source may be in another partition, where its migrate_to ends at an unrelated position.
   // The resource can still arrive, so this operation must not look newer than that result.
   const xml::Element arrival = latest_migration_to(state.replica, operation);
   if (arrival && is_pending(arrival) && operation.task != "migrate_from") {
-    if (const auto position = recorded_position(arrival)) return position;
+    if (const auto position = recorded_position(arrival)) return *position;
   }
   return next_position(state);
 }
 
-std::optional<std::uint64_t> position_of_result(const OperationContext& state,
-                                                const Operation& operation, bool was_in_flight) {
-  if (state.agreement.level < 4) return std::nullopt;
+std::uint64_t position_of_result(const OperationContext& state, const Operation& operation,
+                                 bool was_in_flight) {
   const xml::Element entry = own_entry(state.replica, operation);
   const std::optional<std::uint64_t> known = entry ? recorded_position(entry) : std::nullopt;
   if (operation.task == "migrate_to" && (!known || is_pending(entry))) {
     return position_of_departure(state, operation);
   }
-  if (known) return known;
+  if (known) return *known;
   // A result that an executor repeats can be older than a migration that is on record.
   return was_in_flight ? position_of_order(state, operation) : kUnknownPosition;
 }
 
-void write_position(xml::Element lrm_resource, std::optional<std::uint64_t> position) {
-  if (!position) return;
+void write_position(xml::Element lrm_resource, std::uint64_t position) {
   for (xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
     entry.set_attribute(
         model::kStreamPosition,
-        model::format_stream_position(*position, entry.attribute_or("transition-key", "")));
+        model::format_stream_position(position, entry.attribute_or("transition-key", "")));
   }
 }
 

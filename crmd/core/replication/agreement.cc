@@ -33,7 +33,6 @@ bool worth_resending(const Message& message) {
          !std::holds_alternative<message::Leave>(message) &&
          !std::holds_alternative<message::GivenUp>(message) &&
          !std::holds_alternative<message::Quorum>(message) &&
-         !std::holds_alternative<message::Durable>(message) &&
          !std::holds_alternative<message::Promised>(message) &&
          !std::holds_alternative<message::Stored>(message) &&
          !std::holds_alternative<message::Pending>(message) &&
@@ -64,7 +63,7 @@ void disregard_outdated_stamps(std::map<NodeNumber, message::Summary>& summaries
   }
 }
 
-/// From level 2 on the configuration is chosen separately, so only the status is ranked here. The
+/// The configuration is chosen separately, so only the status is ranked here. The
 /// generation comes first: an older status may say that a node is down which has joined since.
 bool has_better_status(message::Summary a, NodeNumber node_a, message::Summary b,
                        NodeNumber node_b) {
@@ -77,23 +76,13 @@ bool has_better_status(message::Summary a, NodeNumber node_a, message::Summary b
 
 void choose_authority(Agreement& agreement) {
   auto& summaries = agreement.summaries;
-  agreement.has_release_one = false;
-  for (auto& [node, summary] : summaries) {
-    if (!summary.stamp.lineage.origin.empty()) continue;
-    summary.stamp.lineage = untracked_lineage(summary.stamp, summary.version, {});
-    agreement.has_release_one = true;
-  }
   disregard_outdated_stamps(summaries);
   NodeNumber& authority = agreement.authority;
   authority = agreement.view.front();
   for (const NodeNumber node : agreement.view) {
-    const bool wins =
-        agreement.level == 1
-            ? better(summaries[node], node, summaries[authority], authority)
-            : has_better_status(summaries[node], node, summaries[authority], authority);
-    if (wins) authority = node;
+    if (has_better_status(summaries[node], node, summaries[authority], authority)) authority = node;
   }
-  agreement.source = agreement.level == 1 ? authority : choose_configuration(summaries, authority);
+  agreement.source = choose_configuration(summaries, authority);
 }
 
 /// Nodes that CPG saw go down and votequorum still counts.

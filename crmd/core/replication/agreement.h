@@ -10,7 +10,7 @@
 /// CPG delivers the same messages to all members between two changes. After a change nothing is
 /// applied; the leader (smallest number) asks for summaries, which makes one point of the order at
 /// which all stand. When all summaries are there everyone sees the same winner; it sends its
-/// replica if somebody's differs. From protocol level 2 on the configuration may come from another
+/// replica if somebody's differs. The configuration may come from another
 /// member (ancestry.h). Then what was delivered meanwhile is applied. A round that the next change
 /// interrupts is as if it had not been: what was held is sent again by its senders.
 namespace systole::crmd {
@@ -58,7 +58,7 @@ bool hold(const AgreementContext& state, NodeNumber sender, Message& message);
 /// Quorum as votequorum and CPG agree on it; nothing while they differ.
 std::optional<bool> settled_quorum(const Agreement& agreement, const LocalQuorum& quorum);
 
-/// Is `a` the better replica at protocol level 1? A total order, the same on all nodes.
+/// Is `a` the better replica? A total order, the same on all nodes.
 bool better(const message::Summary& a, NodeNumber node_a, const message::Summary& b,
             NodeNumber node_b);
 

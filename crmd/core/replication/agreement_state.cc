@@ -14,7 +14,6 @@ void check_invariants(const Agreement& agreement, const Replica& replica) {
   CHECK(std::is_sorted(agreement.view.begin(), agreement.view.end()));
   CHECK(std::includes(agreement.group.begin(), agreement.group.end(), agreement.view.begin(),
                       agreement.view.end()));
-  CHECK(replica.level == agreement.level);
   if (!agreement.synchronized()) return;
   CHECK(replica.live);
   CHECK(agreement.held.empty());

@@ -30,7 +30,6 @@ struct Agreement {
   message::RoundId round;
   /// The protocol level of the group. All members change it at the end of the same round.
   base::ProtocolLevel level = base::kSupportedProtocol.highest;
-  bool has_release_one = false;  ///< a member of this round keeps no lineage
   bool round_quorate = false;
   std::uint32_t round_disks = 1;
   bool begin_sent = false;

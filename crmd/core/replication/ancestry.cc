@@ -75,12 +75,6 @@ Lineage untracked_lineage(const Stamp& stamp, const Version& version, std::strin
   return lineage;
 }
 
-void share_with_release_one(Lineage& lineage, const cib::Document& document) {
-  lineage.origin = user_digest(document);
-  lineage.supersedes = lineage.head;
-  lineage.shared_with_release_one = true;
-}
-
 void start_lineage(const StorageContext& state, bool edited_offline) {
   Lineage& lineage = state.replica.stamp.lineage;
   if (!edited_offline && !lineage.origin.empty()) return;
@@ -110,9 +104,6 @@ void note_user_change(const StorageContext& state, NodeNumber sender,
   lineage.head = stored_part(state.replica.document.version());
   lineage.quorate = state.replica.quorate;
   lineage.shared_with_release_one = false;
-  if (state.replica.quorate && state.agreement.has_release_one) {
-    share_with_release_one(lineage, state.replica.document);
-  }
   if (working) note_activity(lineage, change.now);
   break_chain_in_minority(state);
 }

@@ -19,10 +19,6 @@ std::string user_digest(const cib::Document& document);
 /// user_digest(), or empty if the content is not known.
 Lineage untracked_lineage(const Stamp& stamp, const Version& version, std::string digest);
 
-/// Notes that a node of release 1 has `document`, too. That node stores no lineage, so the origin
-/// moves up to what it can be recognised by when it returns.
-void share_with_release_one(Lineage& lineage, const cib::Document& document);
-
 /// Completes the lineage of the configuration that the controller starts with. `edited_offline`
 /// is as in event::StoredCib.
 void start_lineage(const StorageContext& state, bool edited_offline);
@@ -39,8 +35,8 @@ void note_fencing(const StorageContext& state, const Now& now);
 /// disaster.
 bool is_majority_of_nodes(const Replica& replica, std::size_t nodes);
 
-/// Whether Lineage::majority_generation can rank these configurations. A release that does not
-/// send it ranks by the clocks, and then all members must do the same.
+/// Whether Lineage::majority_generation can rank these configurations. If one member lacks it,
+/// all rank by the clocks.
 bool have_majority_generations(const std::map<NodeNumber, message::Summary>& summaries);
 
 /// Whether the lineages show that a's configuration is b's or a descendant of it.

@@ -168,7 +168,6 @@ cib::Origin origin_of(const std::string& node, const CibRequest& request, const 
 std::string cluster_property(const Replica& replica, std::string_view name,
                              std::string_view fallback) {
   const xml::Element root = replica.document.root();
-  if (replica.level < 4) return std::string(cib::cluster_property(root, name).value_or(fallback));
   const auto setting = cib::property_setting(root, model::property_named(name));
   return std::string(setting ? setting->value : fallback);
 }

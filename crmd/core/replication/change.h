@@ -22,8 +22,7 @@ void modify_status(const ReplicaContext& state, const xml::Document& status, Cau
 void modify_configuration(const ReplicaContext& state, std::string_view section,
                           const xml::Document& input, const std::string& node, const Now& now);
 
-/// Asks the group to merge `status` into the status section. Members of every protocol level apply
-/// such a change, and their DC plans after it.
+/// Asks the group to merge `status` into the status section. The DC plans after it.
 void request_status_change(const Step& state, const xml::Document& status);
 
 /// Removes what the path names ("/cib/status/..."); nothing there is no error.
@@ -35,8 +34,7 @@ void set_root_attribute(const ReplicaContext& state, std::string_view name, std:
 /// Who asked and when, for the stamps of the CIB.
 cib::Origin origin_of(const std::string& node, const CibRequest& request, const Now& now);
 
-/// The value of a cluster property (lib/model/properties.h), else `fallback`. Below protocol level
-/// 4 only the spelling `name` is read, because older members apply the same messages by it.
+/// The value of a cluster property (lib/model/properties.h), else `fallback`.
 std::string cluster_property(const Replica& replica, std::string_view name,
                              std::string_view fallback);
 /// The same as a length of time, `kLongest` at most; the default if it is missing or invalid.

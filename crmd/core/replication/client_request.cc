@@ -1,22 +1,14 @@
 #include "crmd/core/replication/client_request.h"
 
-#include <cstdint>
 #include <utility>
 
 #include "lib/base/strings.h"
-#include "lib/cib/earlier_grammar.h"
 #include "lib/cib/transaction.h"
-#include "lib/cib/version.h"
 
 namespace systole::crmd {
 namespace {
 
 base::Result<void> resolve_transaction(const Replica& replica, ParsedRequest& parsed) {
-  if (replica.level < kPacemaker3Level) {
-    return {base::Errc::kUnsupported,
-            base::cat("a transaction needs peer protocol level ", kPacemaker3Level, ", but level ",
-                      replica.level, " is in use; upgrade all nodes")};
-  }
   cib::Request& request = parsed.request;
   auto patchset = cib::transaction_patchset(replica.document, request.input, request.origin);
   if (!patchset) return patchset.error();
@@ -52,14 +44,9 @@ base::Result<ParsedRequest> parse_request(const Replica& replica, const CibReque
   out.request.target = text.section;
   // A client must not mark its own request as a transaction. Neither name is a section.
   if (cib::is_transaction(out.request)) out.request.target = "-";
-  const std::uint32_t earlier = cib::CallOptions(cib::kEarlierGrammar).bits();
-  out.request.options = cib::CallOptions(
-      replica.level < kPacemaker3Level ? text.options | earlier : text.options & ~earlier);
+  out.request.options = cib::CallOptions(text.options);
   out.request.origin = std::move(origin);
   out.request.digest = text.digest;
-  if (operation == cib::Operation::kUpgrade && replica.level < kPacemaker3Level) {
-    out.request.target = cib::kNewestSchema;
-  }
   if (is_transaction) {
     if (auto resolved = resolve_transaction(replica, out); !resolved) return resolved.error();
   }

@@ -10,12 +10,10 @@
 ///
 /// Each quorate view takes a generation, which a majority of disks promises before it is used.
 /// Where quorum is a majority, the next quorate view shares a node with that majority and so takes
-/// a higher one. At protocol level 1 the highest generation decides which configuration wins, and a
-/// change is acknowledged when a majority has it on disk under the view's generation.
+/// a higher one.
 ///
-/// That fails where two quorate partitions need not share a node. From level 2 on the generation
-/// only ranks the status; ancestry.h chooses the configuration, and redundancy.h decides when a
-/// change is acknowledged.
+/// Two quorate partitions need not share a node, so the generation only ranks the status.
+/// ancestry.h chooses the configuration, and redundancy.h decides when a change is acknowledged.
 namespace systole::crmd {
 
 /// The replica's configuration was changed by a request just applied; `before` is the version that
@@ -23,12 +21,12 @@ namespace systole::crmd {
 /// newer.
 void configuration_changed(const StorageContext& state, const Version& before);
 
-/// A view has one replica now. With quorum it starts to prepare a generation; without, what is not
-/// yet on enough disks is provisional from now on. `disks` must have a change.
+/// A view has one replica now. With quorum it starts to prepare a generation, which `disks` nodes
+/// must promise.
 void begin_generation(const StorageContext& state, std::uint64_t highest_promise,
                       std::uint32_t disks);
 
-/// Quorum is gone, with the same consequence.
+/// Quorum is gone, so further changes are provisional.
 void end_generation(const StorageContext& state, std::uint32_t disks);
 
 /// A node was fenced. Where the quorum rules let each of two halves act, it may have used this
@@ -37,13 +35,10 @@ void renew_generation(const StorageContext& state);
 
 void on_persisted(const StorageContext& state, const event::Persisted& event);
 void on_disk_stalled(const StorageContext& state);
-void on_durable(const StorageContext& state, NodeNumber sender, const message::Durable& message);
 void on_promised(const StorageContext& state, NodeNumber sender, const message::Promised& message);
 
-/// Answers the client once its change, applied as `version`, is safe; at once for changes that
-/// need not be.
-void answer_when_durable(const StorageContext& state, CallToken token, CibAnswer answer,
-                         const Version& version);
+/// Answers the client once the change that was just applied is safe.
+void answer_when_durable(const StorageContext& state, CallToken token, CibAnswer answer);
 
 /// Answers the clients whose changes have become safe, or cannot become safe.
 void answer_waiting(const StorageContext& state);

@@ -6,14 +6,12 @@
 
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/silence.h"
-#include "crmd/core/replication/usable_cib.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
 
 void stay_out(const AgreementContext& state, base::ProtocolLevel level) {
-  if (state.boot.protocol.contains(level) && !require_usable_cib(state, level)) return;
   state.exiting = true;
   state.out.push_back(
       effect::Exit{effect::After::kStayDown,
@@ -22,8 +20,7 @@ void stay_out(const AgreementContext& state, base::ProtocolLevel level) {
                              "; install a compatible release or correct SYSTOLE_PEER_PROTOCOL")});
 }
 
-/// A controller of release 1 does not leave by itself, and would soon fence the others for their
-/// silence. It does leave when a round declares it silent.
+/// The next round counts them as silent, so it does not have to wait until they have exited.
 void continue_without(const AgreementContext& state, const std::set<NodeNumber>& incompatible) {
   Agreement& agreement = state.agreement;
   for (const NodeNumber node : incompatible) {
@@ -59,7 +56,7 @@ bool negotiate_level(const AgreementContext& state) {
     state.log(base::LogLevel::kNotice,
               base::cat("the controllers use peer protocol level ", choice.level));
   }
-  agreement.level = state.replica.level = choice.level;
+  agreement.level = choice.level;
   if (!choice.incompatible.empty()) {
     continue_without(state, choice.incompatible);
     return false;

@@ -27,7 +27,7 @@ void restart_redundancy(const StorageContext& state) {
 }
 
 void tell_stored(const StorageContext& state) {
-  if (!state.agreement.synchronized() || state.agreement.level == 1) return;
+  if (!state.agreement.synchronized()) return;
   message::Stored stored;
   stored.round = state.agreement.round;
   stored.health = state.storage.disk.health;

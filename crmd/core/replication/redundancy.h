@@ -5,7 +5,7 @@
 #include "crmd/core/replication/storage_state.h"
 #include "crmd/core/wire/message.h"
 
-/// Decides, from protocol level 2 on, when a configuration change is on enough disks to be
+/// Decides when a configuration change is on enough disks to be
 /// acknowledged.
 ///
 /// A change needs a majority of the configured nodes. If fewer members have a working disk, it

@@ -27,8 +27,6 @@ struct Replica {
   /// two such replicas with one generation count seniority alike.
   bool continued = false;
   bool quorate = false;
-  /// A copy of Agreement::level, for readers of the CIB that see nothing but the replica.
-  base::ProtocolLevel level = base::kSupportedProtocol.highest;
 };
 
 /// What it takes to change the CIB. Higher parts do that only through change.h.

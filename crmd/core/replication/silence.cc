@@ -66,8 +66,6 @@ bool is_sign_of_life(const Message& message) {
 
 void on_sign_of_life(const AgreementContext& state, NodeNumber sender,
                      const std::set<NodeNumber>& reporting) {
-  // A member of an earlier release would not wait, and would exclude this node for having waited.
-  if (state.agreement.level < 6) return;
   if (state.now.steady - state.agreement.waiting_since >= base::kSlowDaemonLimit) return;
   const std::set<NodeNumber> missing = awaited(state.agreement, reporting);
   // A smaller member acts first, and leave_out() would exclude it for being slow at that.

@@ -24,9 +24,7 @@ struct Durability {
   /// The view's generation. In a view without one, the highest that a member has promised.
   std::uint64_t generation = 0;
   std::set<NodeNumber> promised;
-  std::uint32_t needed = 1;               ///< how many nodes must have a change on disk
-  std::map<NodeNumber, Version> durable;  ///< in the current generation
-  std::set<NodeNumber> failed;            ///< whose last write failed
+  std::uint32_t needed = 1;  ///< how many nodes must promise a generation
 
   bool established() const { return phase == Phase::kEstablished; }
 };
@@ -73,8 +71,7 @@ struct Notices {
 
 /// A client of this node that waits for its change.
 struct PendingCall {
-  Version version;           ///< to be durable; meaningful once applied
-  std::uint64_t change = 0;  ///< the same as a value of Disk::change
+  std::uint64_t change = 0;  ///< a value of Disk::change; meaningful once applied
   bool applied = false;
   CibAnswer answer;
 };

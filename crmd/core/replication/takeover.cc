@@ -27,26 +27,10 @@ void fail_pending_calls(const StorageContext& state) {
   }
 }
 
-/// The lineage of the configuration that the round has chosen. An authority of release 1 has
-/// none, but a newer member with an equal replica has.
-Lineage agreed_lineage(const Replica& replica, const Agreement& agreement) {
+/// The lineage of the configuration that the round has chosen.
+Lineage agreed_lineage(const Agreement& agreement) {
   const auto& summaries = agreement.summaries;
-  const message::Summary& source = summaries.at(agreement.source);
-  const auto tracks_it = [&](const auto& entry) {
-    return entry.second.digest == source.digest && !entry.second.stamp.lineage.origin.empty();
-  };
-  Lineage lineage = source.stamp.lineage;
-  if (lineage.origin.empty()) {
-    const auto equal = std::find_if(summaries.begin(), summaries.end(), tracks_it);
-    if (equal != summaries.end()) {
-      lineage = equal->second.stamp.lineage;
-    } else {
-      lineage.origin = user_digest(replica.document);
-    }
-  }
-  if (agreement.has_release_one && agreement.round_quorate) {
-    share_with_release_one(lineage, replica.document);
-  }
+  Lineage lineage = summaries.at(agreement.source).stamp.lineage;
   for (const auto& [node, summary] : summaries) {
     lineage.active_at = std::max(lineage.active_at, summary.stamp.lineage.active_at);
   }
@@ -108,7 +92,7 @@ base::Result<void> adopt_configuration(const StorageContext& state, const std::s
 }
 
 void adopt_lineage(const StorageContext& state) {
-  state.replica.stamp.lineage = agreed_lineage(state.replica, state.agreement);
+  state.replica.stamp.lineage = agreed_lineage(state.agreement);
 }
 
 void finish_takeover(const StorageContext& state, const cib::Document& old) {
@@ -128,7 +112,7 @@ void finish_takeover(const StorageContext& state, const cib::Document& old) {
   }
   // What is on how many disks is known of the old one.
   state.storage.durability.phase = Durability::Phase::kNone;
-  if (overridden || agreement.level == 1) fail_pending_calls(state);
+  if (overridden) fail_pending_calls(state);
   announce_replacement(state, old.xml());
 }
 

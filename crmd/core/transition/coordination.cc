@@ -163,8 +163,7 @@ void request_plan(const TransitionContext& state) {
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
   state.out.push_back(effect::Plan{coordination.planning->id, wall_seconds(state.now),
-                                   state.now.utc_offset,
-                                   state.agreement.level < 3 || has_stuck_migration(state),
+                                   state.now.utc_offset, has_stuck_migration(state),
                                    failure_times(state.operations, state.now)});
 }
 

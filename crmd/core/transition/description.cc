@@ -75,40 +75,26 @@ std::string entry_name(const TransitionContext& state, const ConfiguredNode& nod
 }
 
 /// Appends an entry for each of `wanted` that lacks one, or whose name another entry has too.
-/// Returns those other entries.
-std::vector<xml::Element> add_nodes(const TransitionContext& state,
-                                    const std::set<NodeNumber>& wanted, xml::Element nodes) {
+void add_nodes(const TransitionContext& state, const std::set<NodeNumber>& wanted,
+               xml::Element nodes) {
   const std::vector<xml::Element> entries = node_entries(state.replica);
-  std::vector<xml::Element> namesakes;
   for (const ConfiguredNode& node : state.replica.nodelist) {
     const std::string name = wanted.contains(node.number) ? entry_name(state, node) : std::string();
     if (name.empty()) continue;
-    const std::size_t earlier = namesakes.size();
     bool found = false;
+    bool has_namesake = false;
     for (const xml::Element entry : entries) {
       const std::string_view uname = entry.attribute_or("uname", "");
       if (entry.id() == node_id(node.number)) {
         found = found || uname == name;
       } else if (base::equal_ignoring_case(uname, name)) {
-        namesakes.push_back(entry);
+        has_namesake = true;
       }
     }
-    if (found && namesakes.size() == earlier) continue;
+    if (found && !has_namesake) continue;
     xml::Element added = nodes.append("node");
     added.set_attribute("id", node_id(node.number));
     added.set_attribute("uname", name);
-  }
-  return namesakes;
-}
-
-/// Below level 4 the group does not correct the entries. The DC can delete those without
-/// attributes; the policy engine merges the others.
-void delete_namesakes(const TransitionContext& state, const std::vector<xml::Element>& entries) {
-  for (const xml::Element entry : entries) {
-    const std::string_view name = entry.attribute_or("uname", "");
-    if (is_remote_entry(entry) || !quotable(entry.id()) || !quotable(name)) continue;
-    request_deletion(state, base::cat("/cib/configuration/nodes/node[@id='", entry.id(),
-                                      "'][@uname='", name, "'][not(*)]"));
   }
 }
 
@@ -156,9 +142,8 @@ void describe_cluster(const TransitionContext& state) {
   const bool options = all && add_options(state, configuration.root());
   if (!options) configuration.root().remove_children();
   const xml::Element nodes = configuration.root().append("nodes");
-  const std::vector<xml::Element> namesakes = add_nodes(state, wanted, nodes);
+  add_nodes(state, wanted, nodes);
   if (options || nodes.first_child()) merge_configuration(state, configuration);
-  if (state.agreement.level < 4) delete_namesakes(state, namesakes);
 }
 
 bool is_description(const message::CibChange& change) {

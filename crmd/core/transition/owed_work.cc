@@ -88,9 +88,6 @@ OwedWorkTracker::Changes OwedWorkTracker::take_changes() {
 
 OwedWorkTracker track_owed_work(const TransitionContext& state, model::Obligations obligations,
                                 const model::Holds& holds) {
-  // A coordinator of level 1 would restart a resource without erasing its entry, and a later one
-  // would then restart it again.
-  if (state.agreement.level < 2) obligations.triggers.clear();
   // Whether an entry applies may depend on the result of an operation that is still in flight.
   const std::set<std::string> undecided = entries_of_uncertain_resources(state.replica, holds);
   std::erase_if(obligations.obsolete,

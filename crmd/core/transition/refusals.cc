@@ -112,7 +112,7 @@ bool is_left_over(const interlock::Ledger& ledger, const interlock::Place& place
 
 model::Waits list_leftover_claims(const interlock::Ledger& ledger) {
   model::Waits found;
-  if (!ledger.adopts || !ledger.rules.enforced) return found;
+  if (!ledger.active || !ledger.rules.enforced) return found;
   for (const auto& [machine, row] : ledger.rows) {
     for (const auto& [id, claim] : row.claims) {
       if (!is_left_over(ledger, {machine, id}, claim)) continue;

@@ -23,24 +23,13 @@ void fields(Codec& codec, AttributeValue& v) {
   codec(v.name, v.value, v.set, v.user, v.dampening, v.is_private);
 }
 
-/// Release 1 rejects a summary with additional fields, but never reads `feature_set`. The fields of
-/// later releases therefore travel inside that string, after a newline. Each release may append
-/// more; the range comes first, so that every release can read it.
+/// These fields travel inside `feature_set`, after a newline. Each release may append more; the
+/// range comes first, so that every release can read it.
 template <typename Codec>
 void extension_fields(Codec& codec, Summary& v) {
-  codec(v.protocol.lowest, v.protocol.highest, v.stamp.lineage, v.user_digest, v.working);
-  if constexpr (std::is_same_v<Codec, Decoder>) {
-    if (codec.at_end()) return;
-  }
-  codec(v.roster, v.handover.tickets, v.handover.ticket_holders, v.handover.stopped);
-  if constexpr (std::is_same_v<Codec, Decoder>) {
-    if (codec.at_end()) return;
-  }
-  codec(v.stamp.lineage.majority_generation);
-  if constexpr (std::is_same_v<Codec, Decoder>) {
-    if (codec.at_end()) return;
-  }
-  if (v.protocol.highest >= 6) codec(v.claims);
+  codec(v.protocol.lowest, v.protocol.highest, v.stamp.lineage, v.user_digest, v.working, v.roster,
+        v.handover.tickets, v.handover.ticket_holders, v.handover.stopped,
+        v.stamp.lineage.majority_generation, v.claims);
 }
 
 template <typename Codec>
@@ -62,7 +51,9 @@ void fields(Codec& codec, Summary& v) {
     Decoder extension(std::string_view(carrier).substr(end + 1));
     extension_fields(extension, v);
     // Only the range matters of a release that has no level in common with this one.
-    if (!extension.ok() && v.protocol.lowest <= base::kSupportedProtocol.highest) codec.fail();
+    const bool has_common_level = v.protocol.lowest <= base::kSupportedProtocol.highest &&
+                                  v.protocol.highest >= base::kSupportedProtocol.lowest;
+    if (!extension.ok() && has_common_level) codec.fail();
   }
 }
 
@@ -82,9 +73,7 @@ void fields(Codec& codec, CibChange& v) {
 }
 
 template <typename Codec>
-void fields(Codec& codec, Durable& v) {
-  codec(v.failed, v.reason, v.generation, v.version);
-}
+void fields(Codec& /*codec*/, Retired& /*v*/) {}
 
 template <typename Codec>
 void fields(Codec& codec, Promised& v) {
@@ -224,8 +213,7 @@ constexpr std::uint32_t kMagic = 0x53797301;
 
 constexpr std::uint64_t kSummaryKind = 1;
 static_assert(std::is_same_v<std::variant_alternative_t<kSummaryKind, Message>, message::Summary>);
-/// The kind of a summary whose sender does not support level 1. Release 1 does not know this kind,
-/// so it cannot complete a round with that sender and take it for a member.
+/// The kind of a summary whose sender does not offer level 1. Release 0.6 sends both kinds.
 constexpr std::uint64_t kSummaryKindAfterLevelOne = 1000;
 
 /// Field lists take mutable references, for the decoder; an encoder changes nothing.
@@ -251,8 +239,7 @@ std::string encode(const Message& message) {
   Encoder encoder;
   std::uint32_t magic = kMagic;
   std::uint64_t index = message.index();
-  const auto* summary = std::get_if<message::Summary>(&message);
-  if (summary != nullptr && !summary->protocol.contains(1)) index = kSummaryKindAfterLevelOne;
+  if (index == kSummaryKind) index = kSummaryKindAfterLevelOne;
   encoder(magic, index);
   std::visit([&](const auto& v) { put(encoder, v); }, message);
   return encoder.take();

@@ -75,14 +75,11 @@ struct Summary {
   std::vector<AttributeValue> attributes;  ///< the sender's own transient attributes
   bool has_watchdog = false;               ///< sbd guards the sender's node
   Capacity capacity;
-  // Release 1 sends none of the following, nor the lineage of the stamp.
-  base::ProtocolRange protocol = base::kReleaseOneProtocol;
-  std::string user_digest;  ///< see ancestry.h
-  bool working = false;     ///< is_working_partition() before this round
-  // Releases without level 4 send none of the following.
+  base::ProtocolRange protocol;
+  std::string user_digest;      ///< see ancestry.h
+  bool working = false;         ///< is_working_partition() before this round
   std::set<NodeNumber> roster;  ///< see roster.h
   Handover handover;
-  // Releases without level 6 do not send this.
   std::string claims;  ///< an interlock::Offer
 };
 
@@ -110,13 +107,8 @@ struct CibChange {
   CibRequest request;
 };
 
-/// The sender has this configuration on its disk, or failed to write it.
-struct Durable {
-  bool failed = false;
-  std::string reason;
-  std::uint64_t generation = 0;
-  Version version;
-};
+/// Nobody sends this. It keeps the positions in Message, which are the kinds on the wire.
+struct Retired {};
 
 /// The sender has promised this generation on its disk.
 struct Promised {
@@ -207,7 +199,7 @@ struct Fenced {
   /// come.
   std::string device_digests{};
   std::string open_device_digests{};  ///< the same without secret parameters
-  /// Level 6: interlock::fencing_stamp() from before the device was used. It is sent only if it is
+  /// interlock::fencing_stamp() from before the device was used. It is sent only if it is
   /// not empty.
   std::string stamp{};
 };
@@ -261,13 +253,13 @@ struct NodeNames {
   std::map<NodeNumber, std::string> names;
 };
 
-/// Level 2: the configuration that the round has chosen, if the authority has another one.
+/// The configuration that the round has chosen, if the authority has another one.
 struct Configuration {
   RoundId round;
   std::string text;  ///< the CIB without its status
 };
 
-/// Level 2: what the sender's disk holds. It replaces Durable.
+/// What the sender's disk holds.
 struct Stored {
   RoundId round;
   /// How many configuration changes of this round it has; absent if it does not even have the
@@ -276,24 +268,24 @@ struct Stored {
   DiskHealth health = DiskHealth::kWorking;
 };
 
-/// Level 2: all members of Corosync that the coordinator waits for; see pending_nodes.h.
+/// All members of Corosync that the coordinator waits for; see pending_nodes.h.
 struct Pending {
   RoundId round;
   Now now;
   std::set<NodeNumber> nodes;
 };
 
-/// Level 6: the sender leaves in good order, and has erased its copy of the ledger.
+/// The sender leaves in good order, and has erased its copy of the ledger.
 struct Goodbye {
   std::string row;  ///< an interlock::Row
 };
 
-/// Level 6: the sender's file has the claim of this order.
+/// The sender's file has the claim of this order.
 struct ClaimsSaved {
   std::string transition_key;
 };
 
-/// Level 6: an operation without a result is not going to begin any more.
+/// An operation without a result is not going to begin any more.
 struct Unpinned {
   std::string machine;
   std::string resource;
@@ -307,7 +299,7 @@ namespace systole::crmd {
 /// The position of an alternative is its number on the wire: add new ones at the end.
 using Message =
     std::variant<message::SyncBegin, message::Summary, message::ReplicaImage, message::Report,
-                 message::CibChange, message::Durable, message::Promised, message::Quorum,
+                 message::CibChange, message::Retired, message::Promised, message::Quorum,
                  message::AttributeChanges, message::AttributeFlush, message::Execute,
                  message::Cancel, message::Leave, message::GivenUp, message::Result,
                  message::Fenced, message::Resource, message::ResourceReply, message::Ping,

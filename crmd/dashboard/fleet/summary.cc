@@ -120,10 +120,8 @@ base::Result<StatusSummary> summarize_status(const std::string& json) {
   for (const Json& group : array_of(cluster, "versions")) {
     const std::string version = text_of(group, "version");
     if (summary.versions.size() == kMostVersions) break;
-    summary.versions.push_back(version.empty() ? "0.2 or older" : version);
+    if (!version.empty()) summary.versions.push_back(version);
   }
-  // Release 0.2 has a dashboard, but does not tell its version.
-  if (member_of(cluster, "versions").is_null()) summary.versions = {"0.2"};
   return summary;
 }
 

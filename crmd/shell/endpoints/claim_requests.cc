@@ -58,9 +58,7 @@ std::string answer_claim_list(const Controller& controller, const cib::Subject& 
   }
   const auto claims = controller.claims();
   if (!claims) {
-    return claims_error("unavailable", controller.synchronized()
-                                           ? "there are no claims until all nodes are upgraded"
-                                           : "the members of the cluster are changing; try again");
+    return claims_error("unavailable", "the members of the cluster are changing; try again");
   }
   ElementText list = claims_element();
   for (const ClaimView& claim : *claims) list.append(encode_claim(claim));

@@ -16,7 +16,6 @@ class WitnessTrial : private Surroundings {
   Verdict run();
 
  private:
-  base::ProtocolRange protocol() override { return base::kSupportedProtocol; }
   RemoteMachine& remote(const std::string& name) override {
     return dynamic_cast<RemoteMachine&>(at_.host(name));
   }

@@ -350,9 +350,6 @@ TEST_F(Language, ACibThatEarlierReleasesAcceptedAs4_StaysUsable_ButNoNewOneIsMad
   EXPECT_FALSE(set_property(cib, "remove-after-stop", "1"));
   EXPECT_TRUE(set_property(cib, "stonith-action", "off"));
   EXPECT_FALSE(set_property(cib, "stonith-action", "poweroff"));
-  // In a group with an older member:
-  EXPECT_FALSE(set_property(cib, "stonith_enabled", "true", kEarlierGrammar));
-  EXPECT_TRUE(set_property(cib, "stonith-action", "poweroff", kEarlierGrammar));
 }
 
 TEST(SchemaFiles, AreAllThereOrNamed) {

@@ -155,14 +155,8 @@ Result<void> ensure_watcher(const Call& call, const Device& device, Milliseconds
   if (!settings) return settings.error();
   settings->minor = device.minor;
   const Settings present = read_settings(name).value_or({});
-  // A watcher outlives an upgrade in maintenance. Its takeover window ends with it, so it is
-  // replaced only while its successor can get a new one, or while it has none.
-  const bool is_old = present.minor && !present.finds_disk;
-  const bool replaces = is_old && call.action() == "monitor" &&
-                        (device.state.is_in_sync() || device.state.disk == DiskState::kDiskless);
-  settings->finds_disk = !is_old || replaces;
-  Result<void> done = replaces ? stop_watcher(name) : Result<void>();
-  if (done && present != *settings) done = write_settings(name, *settings);
+  Result<void> done;
+  if (present != *settings) done = write_settings(name, *settings);
   if (done) done = start_watcher(name);
   if (!done || ask_watcher(name, Request::kNone, patience)) return done;
   base::log(base::LogLevel::kWarning, "The watcher does not answer; starting a new one");

@@ -31,8 +31,8 @@ struct Settings {
   std::optional<std::int64_t> minor{};
   std::optional<std::int64_t> stall_seconds{};
   std::optional<std::int64_t> verify_days{};
-  /// False while a watcher of release 0.5 runs, which attaches whatever has the disk's name.
-  bool finds_disk = false;
+  /// Always true. Without it, the agent of release 0.6 would replace the watcher.
+  bool finds_disk = true;
 
   bool operator==(const Settings&) const = default;
 };

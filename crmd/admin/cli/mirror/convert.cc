@@ -109,8 +109,6 @@ base::Result<int> convert(const Invocation& invocation) {
   if (!ends) return ends.error();
   bool is_done = mirror->is_native;
   for (const mirrors::End& end : *ends) {
-    if (auto installed = mirrors::require_native_agent(*end.node); !installed)
-      return installed.error();
     const std::string text = mirrors::for_native_agent(end.text);
     if (auto fits = mirrors::check_for_native_agent(name, text); !fits) return fits.error();
     is_done = is_done && text == end.text;

@@ -188,7 +188,7 @@ class Repair {
   }
 
   base::Result<void> resync_target() {
-    // If one copy has gone back in time, the agent prepares a full resync. Release 0.5 says no.
+    // If one copy has gone back in time, the agent prepares a full resync.
     static_cast<void>(mirrors::ask_agent(target_, name_, "discard"));
     const mirrors::RepairPause own(target_, name_);
     const mirrors::RepairPause other(*keeper_, name_);

@@ -34,11 +34,6 @@ void review_volumes(const EngineTakeover& takeover) {
   if (!store.empty()) {
     if (!takeover.is_in_mounts(store) && !is_on_shared_storage(takeover.surveys, store))
       work.objections.insert(base::cat(store, " is not on the service's --mirror or --mount"));
-    for (const EngineSurvey& survey : takeover.surveys) {
-      if (survey.has("stores-volumes")) continue;
-      work.objections.insert(base::cat(survey.node->name(), " has an earlier release, and would ",
-                                       "not find the volumes of ", file, "; upgrade it first"));
-    }
     return;
   }
   for (const std::string& volume : values_on_any(takeover.surveys, "volume")) {

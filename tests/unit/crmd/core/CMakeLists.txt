@@ -28,7 +28,6 @@ systole_test(crmd_core_test
     replication/permission_test.cc
     wire/receipts_test.cc
     replication/redundancy_test.cc
-    operations/remote_levels_test.cc
     operations/remote_monitors_test.cc
     operations/remote_nodes_test.cc
     wire/running_parameters_test.cc

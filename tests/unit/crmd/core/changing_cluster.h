@@ -23,10 +23,6 @@ class ChangingCluster : public testing::Test {
   using Names = std::set<std::string>;
   using Nodelist = std::map<std::uint32_t, std::string>;
 
-  void use_level(base::ProtocolLevel level) {
-    for (std::uint32_t node = 1; node <= 9; ++node) group_.protocols[node] = {1, level};
-  }
-
   /// Boots node1 to node`size`, and starts the service on `home`.
   void create(std::uint32_t size, const std::string& home = "node1") {
     Ids nodes;
@@ -231,13 +227,6 @@ class ChangingCluster : public testing::Test {
   std::map<std::uint32_t, std::string> incarnations_;
   std::uint64_t ring_ = 0;
   std::uint64_t serial_ = 0;
-};
-
-/// The same at the protocol level of the parameter.
-class ChangingClusterAtLevel : public ChangingCluster,
-                               public testing::WithParamInterface<base::ProtocolLevel> {
- protected:
-  ChangingClusterAtLevel() { use_level(GetParam()); }
 };
 
 }  // namespace systole::crmd

@@ -115,25 +115,6 @@ TEST_F(StoppedInMaintenance, IsPending_TheOtherManagerRestarts) {
   EXPECT_EQ(web_, Ids{2});
 }
 
-TEST_F(StoppedInMaintenance, IsPending_OnlyTheSourceRecordsTheMigrationToIt) {
-  use_level(5);
-  create(2, "node1");
-  set_attribute(2, "maintenance", "true");
-  change("cib_modify", "status",
-         "<status><node_state id='2'><lrm id='2'><lrm_resources>"
-         "<lrm_resource id='web' migration-source='1'/></lrm_resources></lrm></node_state>"
-         "<node_state id='1'><lrm id='1'><lrm_resources><lrm_resource id='web'>"
-         "<lrm_rsc_op id='web_migrate_to_0' operation='migrate_to' call-id='99' rc-code='0' "
-         "op-status='0' interval='0' last-rc-change='4000000000' migrate_source='node1' "
-         "migrate_target='node2' transition-key='1:1:0:x' transition-magic='0:0;1:1:0:x'/>"
-         "</lrm_resource></lrm_resources></lrm></node_state></status>");
-  web_ = {2};
-  stop_manager(2);
-  stop_manager(1);
-  start_managers({1});
-  EXPECT_EQ(web_, Ids{2});
-}
-
 TEST_F(StoppedInMaintenance, ResetsItselfBeforeItsServiceMoves_ItIsFalselyConfirmedAsFenced) {
   create(2, "node2");
   set_attribute(2, "maintenance", "true");

@@ -10,14 +10,13 @@
 namespace systole::crmd {
 namespace {
 
-class RenumberedNode : public ChangingClusterAtLevel {
+class RenumberedNode : public ChangingCluster {
  protected:
   RenumberedNode() { create(3, "node3"); }
   void renumber() { relist({{1, "node1"}, {2, "node2"}, {7, "node3"}}); }
 };
-INSTANTIATE_TEST_SUITE_P(Levels, RenumberedNode, testing::Values(3U, 4U));
 
-TEST_P(RenumberedNode, IsNotFenced_ItWasStoppedCleanly) {
+TEST_F(RenumberedNode, IsNotFenced_ItWasStoppedCleanly) {
   stop_manager(3);
   power_off({3});
   renumber();
@@ -31,7 +30,7 @@ TEST_P(RenumberedNode, IsNotFenced_ItWasStoppedCleanly) {
   EXPECT_EQ(web_, Ids{});
 }
 
-TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedAndAMemberReturnsWithIt) {
+TEST_F(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedAndAMemberReturnsWithIt) {
   stop_manager(3);
   power_off({3});
   stop_manager(2);
@@ -45,7 +44,7 @@ TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedAndAMemberReturnsWithIt) 
   EXPECT_EQ(web_.size(), 1U);
 }
 
-TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedWithoutQuorum) {
+TEST_F(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedWithoutQuorum) {
   stop_manager(3);
   power_off({3});
   stop_manager(2);
@@ -63,7 +62,7 @@ TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedWithoutQuorum) {
   EXPECT_EQ(web_.size(), 1U);
 }
 
-TEST_P(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
+TEST_F(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
   power_off({3});
   renumber();
   EXPECT_EQ(web_, Ids{});
@@ -76,7 +75,7 @@ TEST_P(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
 }
 
 /// node2 and node3 swap their ids while they are down, and node2 returns first.
-class SwappedNodes : public ChangingClusterAtLevel {
+class SwappedNodes : public ChangingCluster {
  protected:
   SwappedNodes() {
     create(3, "node3");
@@ -89,9 +88,8 @@ class SwappedNodes : public ChangingClusterAtLevel {
     boot({3});
   }
 };
-INSTANTIATE_TEST_SUITE_P(Levels, SwappedNodes, testing::Values(4U));
 
-TEST_P(SwappedNodes, AbsentOneStaysStopped) {
+TEST_F(SwappedNodes, AbsentOneStaysStopped) {
   stop_manager(3);
   swap();
   boot({2});
@@ -99,16 +97,7 @@ TEST_P(SwappedNodes, AbsentOneStaysStopped) {
   EXPECT_EQ(web_, Ids{2});
 }
 
-TEST_P(SwappedNodes, AbsentOneStaysLost) {
-  swap();
-  EXPECT_EQ(fenced_, Names{"node3"});
-  EXPECT_EQ(web_, Ids{});
-}
-
-class SwappedNodesAtLevelThree : public SwappedNodes {};
-INSTANTIATE_TEST_SUITE_P(Levels, SwappedNodesAtLevelThree, testing::Values(3U));
-
-TEST_P(SwappedNodesAtLevelThree, AbsentOneDoesNotInheritACleanStop) {
+TEST_F(SwappedNodes, AbsentOneStaysLost) {
   swap();
   EXPECT_EQ(fenced_, Names{"node3"});
   EXPECT_EQ(web_, Ids{});

@@ -22,10 +22,7 @@ class RunningCluster : public testing::Test {
  protected:
   using Names = std::vector<std::string>;
 
-  explicit RunningCluster(base::ProtocolRange protocol = base::kSupportedProtocol) {
-    for (const std::uint32_t node : members_) group_.protocols[node] = protocol;
-    group_.form(members_);
-  }
+  RunningCluster() { group_.form(members_); }
 
   static std::string primitive(const std::string& id, const std::string& inner = "") {
     return base::cat("<primitive id='", id, "' class='ocf' provider='test' type='Agent'>", inner,

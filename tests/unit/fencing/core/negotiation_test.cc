@@ -6,7 +6,6 @@
 namespace systole::fencing::test {
 namespace {
 
-using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
@@ -64,21 +63,16 @@ TEST_P(ProtocolLevels, NewerFencerStaysOut_AndItsRequestIsNotExecuted) {
   expect_fencing_without_timeouts(1);
 }
 
-TEST_P(ProtocolLevels, OlderFencerIsLeftOut_EvenIfItStaysInTheGroup) {
-  cluster_.on_stay_out = [this](unsigned node) { cluster_.hanging.insert(node); };
+TEST_P(ProtocolLevels, OlderFencerStaysOut_AndItsRequestIsNotExecuted) {
   join(2, {2, 2});
   join(3, {1, 2});
   add(1, {1, 1});
   cluster_.fence(1, "n2", Action::kOff);
   cluster_.run();
-  EXPECT_TRUE(cluster_.state(1).negotiation.excluded);
-  cluster_.fence(1, "n3", Action::kOff);
+  EXPECT_FALSE(cluster_.up(1));
   join(4, {1, 2});
   EXPECT_THAT(cluster_.runs, IsEmpty());
-  for (const unsigned node : {2U, 3U, 4U}) {
-    EXPECT_EQ(level(node), 2U);
-    EXPECT_THAT(cluster_.state(node).sync.left_out, ElementsAre(NodeNumber(1)));
-  }
+  for (const unsigned node : {2U, 3U, 4U}) EXPECT_EQ(level(node), 2U);
   expect_fencing_without_timeouts(3);
 }
 

@@ -103,7 +103,7 @@ TEST(Codec, ReadsTheStateOfReleaseOne_AsAnOfferOfLevelOne) {
   const auto read = decode(
       R"(<fencer format="1" kind="sync" exchange="7" name="n1" incarnation="i" watchdog="0"/>)");
   ASSERT_TRUE(read.ok());
-  EXPECT_EQ(std::get<SyncMessage>(*read).protocol, base::kReleaseOneProtocol);
+  EXPECT_EQ(std::get<SyncMessage>(*read).protocol, (base::ProtocolRange{1, 1}));
 }
 
 TEST(Codec, CutsNamesThatAClientGivesItself) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 #include <algorithm>
+#include "agents/native/mirror/control/disk_facts.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 #include "tests/unit/crmd/admin/machines/fake_world.h"
@@ -86,9 +87,21 @@ JobResult fake_wipefs(const Process& process) {
                      process.host.recall("file system")));
 }
 
-/// Unless a test sets the facts, the command reads the signatures, as on a node of release 0.5.
+/// Unless a test sets the facts, they follow from what has been written to the disk.
 JobResult fake_mirror_agent(const Process& process) {
-  return printed(process.has("show") ? process.host.recall("disk facts") : "");
+  const Host& host = process.host;
+  if (!process.has("show")) return printed();
+  if (host.memory.contains("disk facts")) return printed(host.recall("disk facts"));
+  mirror::DiskFacts facts;
+  const std::string signature = host.recall("file system");
+  if (signature.starts_with("ext4 ") || signature.starts_with("xfs "))
+    facts.file_system = base::trim(signature.substr(signature.find(' ')));
+  facts.has_metadata = host.memory.contains("mirror size");
+  facts.is_unused = facts.is_half_copied = facts.has_metadata && signature.empty();
+  facts.is_proven =
+      facts.has_metadata && !host.text(mirrors::resource_path(process.argv.at(3))).empty();
+  if (facts.is_proven) facts.path = "/dev/sdb";
+  return printed(mirror::to_text(facts));
 }
 
 JobResult fake_resize2fs(const Process& process) {

@@ -1,5 +1,4 @@
-// Ways to a double start that were closed one by one before there was an interlock. With its fix
-// turned off by tests/mutants, each case has to fail at protocol level 5 and pass at level 6.
+// Ways to a double start that were closed one by one before there was an interlock.
 #include <iostream>
 
 #include "tests/unit/crmd/core/interlock/scripted_cluster.h"
@@ -97,7 +96,7 @@ class EarlierFix : public ScriptedCluster {
   }
 };
 
-TEST_P(EarlierFix, PromotionAfterAFailedDemotion) {
+TEST_F(EarlierFix, PromotionAfterAFailedDemotion) {
   promote_on_node2();
   held_ = failing_ = {"demote db node2"};
   set_attribute(1, "master-db", "100");
@@ -110,7 +109,7 @@ TEST_P(EarlierFix, PromotionAfterAFailedDemotion) {
   EXPECT_EQ(owners(), Names{"node1"});
 }
 
-TEST_P(EarlierFix, RefreshOfAStoppedNode) {
+TEST_F(EarlierFix, RefreshOfAStoppedNode) {
   form(3);
   start_on("db", "node2");
   stop_in_maintenance(2);
@@ -119,7 +118,7 @@ TEST_P(EarlierFix, RefreshOfAStoppedNode) {
   EXPECT_EQ(owners(), Names{"node2"});
 }
 
-TEST_P(EarlierFix, PendingNodeIsLostBeforeItsReport) {
+TEST_F(EarlierFix, PendingNodeIsLostBeforeItsReport) {
   form(3);
   start_on("db", "node3");
   for (const std::uint32_t node : members_) group_.start(node);
@@ -132,7 +131,7 @@ TEST_P(EarlierFix, PendingNodeIsLostBeforeItsReport) {
   EXPECT_EQ(owners(), Names{"node1"});
 }
 
-TEST_P(EarlierFix, RefreshOfAMigrationSource) {
+TEST_F(EarlierFix, RefreshOfAMigrationSource) {
   fail_migration_from_node1();
   refresh("db", 1);
   place("db", "node3");
@@ -140,7 +139,7 @@ TEST_P(EarlierFix, RefreshOfAMigrationSource) {
   EXPECT_EQ(owners(), Names{"node3"});
 }
 
-TEST_P(EarlierFix, FencingOfAMigrationSource) {
+TEST_F(EarlierFix, FencingOfAMigrationSource) {
   fail_migration_from_node1();
   power_off("node1");
   regroup({2, 3}, {}, {1});
@@ -151,7 +150,7 @@ TEST_P(EarlierFix, FencingOfAMigrationSource) {
   EXPECT_EQ(owners(), Names{"node3"});
 }
 
-TEST_P(EarlierFix, MigrationTargetStopsInMaintenance) {
+TEST_F(EarlierFix, MigrationTargetStopsInMaintenance) {
   fail_migration_from_node1();
   stop_in_maintenance(2);
   refresh("db", 1);
@@ -159,7 +158,7 @@ TEST_P(EarlierFix, MigrationTargetStopsInMaintenance) {
   EXPECT_EQ(owners(), Names{"node2"});
 }
 
-TEST_P(EarlierFix, FrozenPartitionUsesAFencedNode) {
+TEST_F(EarlierFix, FrozenPartitionUsesAFencedNode) {
   form(5);
   group_.ask(1, Group::option("no-quorum-policy", "freeze"));
   start_on("db", "node4");
@@ -177,7 +176,7 @@ TEST_P(EarlierFix, FrozenPartitionUsesAFencedNode) {
   EXPECT_EQ(owners(), Names{"node1"});
 }
 
-TEST_P(EarlierFix, ControllerReturnsFromAPartitionAndDies) {
+TEST_F(EarlierFix, ControllerReturnsFromAPartitionAndDies) {
   form(5);
   group_.ask(1, Group::option("no-quorum-policy", "freeze"));
   start_on("db", "node4");
@@ -198,7 +197,7 @@ TEST_P(EarlierFix, ControllerReturnsFromAPartitionAndDies) {
   EXPECT_EQ(owners(), Names{"node1"});
 }
 
-TEST_P(EarlierFix, FencingOfAnEarlierBoot) {
+TEST_F(EarlierFix, FencingOfAnEarlierBoot) {
   form(3);
   start_on("db", "node3");
   // An administrator's fencing resets node3, and the device takes minutes to say so.
@@ -223,7 +222,7 @@ TEST_P(EarlierFix, FencingOfAnEarlierBoot) {
   EXPECT_EQ(owners(), Names{"node1"});
 }
 
-TEST_P(EarlierFix, GuestOfAnUnprobedMachine) {
+TEST_F(EarlierFix, GuestOfAnUnprobedMachine) {
   start_in_guest_on("node2");
   held_ = {"monitor vm node2"};
   refresh("vm", 2);
@@ -234,7 +233,7 @@ TEST_P(EarlierFix, GuestOfAnUnprobedMachine) {
   EXPECT_EQ(owners(), Names{"node1"});
 }
 
-TEST_P(EarlierFix, RenameWhileAStoppedNodeRunsIt) {
+TEST_F(EarlierFix, RenameWhileAStoppedNodeRunsIt) {
   form(3);
   start_on("db", "node2");
   stop_in_maintenance(2);
@@ -244,9 +243,6 @@ TEST_P(EarlierFix, RenameWhileAStoppedNodeRunsIt) {
   run();
   EXPECT_EQ(owners(), Names{"node2"});
 }
-
-INSTANTIATE_TEST_SUITE_P(Level, EarlierFix, testing::Values(5, 6),
-                         testing::PrintToStringParamName());
 
 }  // namespace
 }  // namespace systole::crmd

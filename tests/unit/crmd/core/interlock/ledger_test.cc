@@ -43,7 +43,7 @@ class LedgerRule : public testing::Test {
         "<cib><configuration><crm_config><cluster_property_set>", properties,
         "</cluster_property_set></crm_config><resources>", resources, "</resources><constraints>",
         constraints, "</constraints></configuration></cib>"));
-    follow_rules(ledger_, read_rules(cib->root().first_child(), ledger_.adopts));
+    follow_rules(ledger_, read_rules(cib->root().first_child()));
   }
 
   /// Members that stay have the same ledger. Those that join have just booted.
@@ -351,29 +351,26 @@ TEST_F(LedgerRule, WithoutFencing_OnlyReachableNodesCount) {
   }
 }
 
-TEST_F(LedgerRule, Stateless_HasThePlannersExceptions_FromTheAdoptionLevelOn) {
+TEST_F(LedgerRule, Stateless_HasThePlannersExceptions) {
   const std::string stateless = pair("stateless", "true");
   const auto with_agent = [&](const std::string& agent) {
     return base::cat("<primitive id='db' ", agent, ">", meta(stateless), "</primitive>");
   };
   round({"a"}, false);
-  for (const bool adopts : {false, true}) {
-    ledger_.adopts = adopts;
-    for (const std::string& resource :
-         {with_agent("class='systemd' type='srv.mount'"),
-          with_agent("class='ocf' provider='heartbeat' type='LVM-activate'"),
-          service("db", meta(stateless + pair("allow-migrate", "true"))),
-          base::cat("<clone>", meta(pair("clone-max", "1")), service("db", meta(stateless)),
-                    "</clone>")}) {
-      configure(resource);
-      EXPECT_EQ(passes("start db a"), !adopts) << resource;
-    }
-    configure(base::cat("<clone>", meta(pair("clone-max", "1")),
-                        with_agent("class='ocf' provider='systole' type='reach'"), "</clone>"));
-    EXPECT_TRUE(passes("start db a"));
-    configure(base::cat("<group>", service("db", meta(stateless)), "</group>"));
-    EXPECT_TRUE(passes("start db a"));
+  for (const std::string& resource :
+       {with_agent("class='systemd' type='srv.mount'"),
+        with_agent("class='ocf' provider='heartbeat' type='LVM-activate'"),
+        service("db", meta(stateless + pair("allow-migrate", "true"))),
+        base::cat("<clone>", meta(pair("clone-max", "1")), service("db", meta(stateless)),
+                  "</clone>")}) {
+    configure(resource);
+    EXPECT_FALSE(passes("start db a")) << resource;
   }
+  configure(base::cat("<clone>", meta(pair("clone-max", "1")),
+                      with_agent("class='ocf' provider='systole' type='reach'"), "</clone>"));
+  EXPECT_TRUE(passes("start db a"));
+  configure(base::cat("<group>", service("db", meta(stateless)), "</group>"));
+  EXPECT_TRUE(passes("start db a"));
 }
 
 TEST_F(LedgerRule, File_OutlastsTheControllerButNotTheBoot) {
@@ -395,11 +392,8 @@ TEST_F(LedgerRule, DamagedFile_CostsAProbe) {
   EXPECT_TRUE(passes("start db b"));
 }
 
-/// The same at base::kAdoptionLevel.
 class Adoption : public LedgerRule {
  protected:
-  Adoption() { ledger_.adopts = true; }
-
   const Claim& claim() { return ledger_.rows.at("a").claims.at("db"); }
   /// Runs a stop or a probe on "a" with the claim's definition, and returns its disk.
   std::string look(const std::string& task, int rc) {

@@ -16,13 +16,13 @@
 
 namespace systole::crmd {
 
-/// Whole controllers at the protocol level of the parameter, with the real planner, and with
+/// Whole controllers, with the real planner, and with
 /// machines that know what they really run. A test fails as soon as the service "db" runs twice
 /// or, if it is promotable, is promoted twice.
 ///
 /// The type of a resource's agent names its service, so a renamed resource is the same service.
 /// One partition acts at a time. An operation is named "TASK RESOURCE NODE".
-class ScriptedCluster : public testing::TestWithParam<base::ProtocolLevel> {
+class ScriptedCluster : public testing::Test {
  protected:
   using Ids = std::vector<std::uint32_t>;
   using Names = std::set<std::string>;
@@ -37,7 +37,6 @@ class ScriptedCluster : public testing::TestWithParam<base::ProtocolLevel> {
     std::map<std::uint32_t, std::string> nodelist;
     for (std::uint32_t node = 1; node <= size; ++node) {
       nodelist[node] = name_of(node);
-      group_.protocols[node] = {1, GetParam()};
       members_.push_back(node);
     }
     size_ = size;

@@ -50,48 +50,13 @@ TEST_F(PartitionedNode, IsProbedAgain_ItsControllerReturnsAndDiesBeforeItsReport
 /// No disk stores anything, so no view gets a generation of its own.
 class NodeInAnotherPartition : public testing::Test {
  protected:
-  /// From level 6 on, the ledger decides which nodes are down.
   NodeInAnotherPartition() {
-    for (const std::uint32_t node : {1U, 2U, 3U}) group_.protocols[node] = {1, 5};
     group_.form({1, 2, 3});
     for (const std::uint32_t node : {1U, 2U, 3U}) group_.hold_disk(node);
   }
 
-  void record_service(std::uint32_t asked) {
-    CibRequest request;
-    request.operation = "cib_modify";
-    request.section = "status";
-    request.input =
-        "<node_state id='3'><lrm id='3'><lrm_resources><lrm_resource id='web' class='ocf' "
-        "provider='test' type='Agent'><lrm_rsc_op id='web_last_0' operation='start' call-id='1' "
-        "rc-code='0' op-status='0' "
-        "interval='0'/></lrm_resource></lrm_resources></lrm></node_state>";
-    group_.ask(asked, request);
-    ASSERT_TRUE(record_of_service(asked));
-  }
-
-  xml::Element record_of_service(std::uint32_t seen_by) {
-    return xml::find(group_.node_state(seen_by, 3), "lrm_resource", "web");
-  }
-
   Group group_{3};
 };
-
-TEST_F(NodeInAnotherPartition, IsDoubted_ItHasRunAServiceSinceTheWinnerSawItFenced) {
-  scenes::lose(group_, {1, 2}, {3});
-  scenes::fence(group_, 1, 3);
-  scenes::lose(group_, {1}, {2}, false);
-  scenes::lose(group_, {2}, {1}, false);
-  group_.start(3, "second");
-  group_.view({2, 3}, {3}, {}, true);
-  record_service(2);
-  scenes::lose(group_, {2}, {3}, false);
-  group_.view({1, 2}, {2}, {}, true);
-  ASSERT_EQ(group_.node_state(1, 3).attribute("expected"), "down");
-  ASSERT_TRUE(record_of_service(1));
-  EXPECT_EQ(record_of_service(1).attribute("was-active"), "true");
-  EXPECT_TRUE(group_.same_everywhere());
-}
 
 TEST_F(NodeInAnotherPartition, IsExpected_ItWasFencedAndIsLostAgainBeforeItsReport) {
   scenes::lose(group_, {1, 2}, {3});
@@ -106,17 +71,6 @@ TEST_F(NodeInAnotherPartition, IsExpected_ItWasFencedAndIsLostAgainBeforeItsRepo
   scenes::lose(group_, {1, 2}, {3});
   group_.release_messages();
   EXPECT_EQ(group_.node_state(1, 3).attribute("expected"), "member");
-}
-
-TEST_F(NodeInAnotherPartition, IsNotDoubted_TheWinnerHasSeenItFencedSince) {
-  record_service(1);
-  scenes::lose(group_, {2}, {1, 3}, false);
-  scenes::lose(group_, {1, 3}, {2});
-  scenes::lose(group_, {1}, {3}, false);
-  scenes::fence(group_, 1, 3);
-  group_.view({1, 2}, {2}, {}, true);
-  ASSERT_EQ(group_.node_state(1, 3).attribute("expected"), "down");
-  EXPECT_FALSE(record_of_service(1));
 }
 
 }  // namespace

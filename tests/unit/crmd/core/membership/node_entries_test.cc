@@ -17,7 +17,7 @@ std::string entry_in_standby(const std::string& id, const std::string& name) {
                    "-standby' name='standby' value='on'/></instance_attributes></node>");
 }
 
-class ForeignEntries : public ChangingClusterAtLevel {
+class ForeignEntries : public ChangingCluster {
  protected:
   ForeignEntries() { create(3); }
 
@@ -30,41 +30,38 @@ class ForeignEntries : public ChangingClusterAtLevel {
 
   const std::multiset<std::string> correct_{"1=node1", "2=node2", "3=node3"};
 };
-INSTANTIATE_TEST_SUITE_P(Levels, ForeignEntries, testing::Values(1U, 3U, 4U));
 
-TEST_P(ForeignEntries, AreReplaced_TheyHaveOtherIds) {
+TEST_F(ForeignEntries, AreReplaced_TheyHaveOtherIds) {
   load("<node id='11' uname='node1'/><node id='12' uname='NODE2'/><node id='13' uname='node3'/>");
   EXPECT_EQ(entries(), correct_);
   EXPECT_EQ(web_, Ids{1});
 }
 
-TEST_P(ForeignEntries, AreReplaced_TheyHaveSwappedIds) {
+TEST_F(ForeignEntries, AreReplaced_TheyHaveSwappedIds) {
   load("<node id='2' uname='node1'/><node id='1' uname='node2'/><node id='3' uname='node3'/>");
   EXPECT_EQ(entries(), correct_);
   EXPECT_EQ(web_, Ids{1});
 }
 
-TEST_P(ForeignEntries, KeepTheirAttributes) {
+TEST_F(ForeignEntries, KeepTheirAttributes) {
   load(entry_in_standby("11", "node1"));
   EXPECT_FALSE(web_.contains(1));
-  if (GetParam() >= 4) {
-    EXPECT_EQ(entries(), correct_);
-  }
+  EXPECT_EQ(entries(), correct_);
 }
 
-TEST_P(ForeignEntries, DoNotMakeARemoteNodeOfAMember) {
+TEST_F(ForeignEntries, DoNotMakeARemoteNodeOfAMember) {
   load("<node id='node1' uname='node1' type='remote'/>");
   EXPECT_EQ(web_, Ids{1});
 }
 
-TEST_P(ForeignEntries, DoNotHideALostNode) {
+TEST_F(ForeignEntries, DoNotHideALostNode) {
   load("<node id='11' uname='node1'/>" + entry_in_standby("13", "node3"));
   power_off({3});
   EXPECT_EQ(fenced_, Names{"node3"});
 }
 
 /// A backup may name a node that has been removed since.
-TEST_P(ForeignEntries, BlockNothingOnceTheirNodeIsFenced) {
+TEST_F(ForeignEntries, BlockNothingOnceTheirNodeIsFenced) {
   create_in("nodes", "<node id='9' uname='gone'/>");
   ASSERT_EQ(fencings_.size(), 1U);
   const auto [dc, token] = std::exchange(fencings_, {}).front();
@@ -76,7 +73,7 @@ TEST_P(ForeignEntries, BlockNothingOnceTheirNodeIsFenced) {
   EXPECT_TRUE(fencings_.empty());
 }
 
-TEST_P(ForeignEntries, AreReplaced_TheyAreOnDiskAtBoot) {
+TEST_F(ForeignEntries, AreReplaced_TheyAreOnDiskAtBoot) {
   power_off({1, 2, 3});
   relist({{4, "node1"}, {5, "node2"}, {6, "node3"}});
   for (const std::uint32_t node : {1U, 2U, 3U}) group_.disks()[node + 3] = group_.disks()[node];
@@ -86,7 +83,7 @@ TEST_P(ForeignEntries, AreReplaced_TheyAreOnDiskAtBoot) {
   EXPECT_EQ(web_, Ids{4});
 }
 
-TEST_P(ForeignEntries, AreReplaced_TheyComeWithAMerge) {
+TEST_F(ForeignEntries, AreReplaced_TheyComeWithAMerge) {
   stop_manager(3);
   event::StoredCib& disk = group_.disks()[3];
   const xml::Document edited = xml::Document::parse(disk.text).value();
@@ -95,7 +92,6 @@ TEST_P(ForeignEntries, AreReplaced_TheyComeWithAMerge) {
   node.set_attribute("id", "12");
   disk.text = edited.compact();
   disk.edited_offline = true;
-  if (GetParam() == 1) disk.stamp.generation += 10;
   start_managers({3});
   ASSERT_EQ(cib().attribute("admin_epoch"), "1");
   EXPECT_EQ(entries(), correct_);

@@ -102,9 +102,9 @@ TEST_F(PendingNodes, EntryHasItsTime_ThereIsAPendingTimeout) {
   EXPECT_EQ(group_.node_state(1, 2).attribute("in_ccm"), "1795200000");
 }
 
-TEST(PendingNodesAtLevelOne, IncompatibleNodeIsPending_ItWasNeverAMember) {
+TEST(PendingNodesInNewGroup, IncompatibleNodeIsPending_ItWasNeverAMember) {
   Group group(3);
-  group.protocols = {{1, base::kReleaseOneProtocol}, {2, base::kReleaseOneProtocol}, {3, {2, 2}}};
+  group.protocols[3] = {8, 8};
   group.form({1, 2, 3});
   ASSERT_EQ(group.effects<effect::Exit>(3).size(), 1U);
   group.stop(3);
@@ -117,12 +117,11 @@ TEST(PendingNodesAtLevelOne, IncompatibleNodeIsPending_ItWasNeverAMember) {
   EXPECT_FALSE(group.effects<effect::Plan>(coordinator).empty());
 }
 
-TEST(PendingNodesAtLevelOne, InheritedEntryIsRemoved_TheNodeLeavesCorosync) {
+TEST(PendingNodesInNewGroup, InheritedEntryIsRemoved_TheNodeLeavesCorosync) {
   Group group(3);
   group.start(1);
   tell_corosync_members(group, 1, {1, 2, 3});
   group.view_alone({1}, {1}, {});
-  group.protocols[2] = base::kReleaseOneProtocol;
   group.start(2);
   tell_corosync_members(group, 2, {1, 2, 3});
   group.view_alone({1, 2}, {2}, {});

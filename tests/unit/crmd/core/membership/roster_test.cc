@@ -8,23 +8,22 @@ namespace systole::crmd {
 namespace {
 
 /// node4 was added to the nodelist of three running nodes, and has never started.
-class AddedNode : public ChangingClusterAtLevel {
+class AddedNode : public ChangingCluster {
  protected:
   AddedNode() {
     create(3);
     list({1, 2, 3, 4});
   }
 };
-INSTANTIATE_TEST_SUITE_P(Levels, AddedNode, testing::Values(2U, 4U));
 
-TEST_P(AddedNode, IsNotFencedAndBlocksNothing_TheDcChanges) {
+TEST_F(AddedNode, IsNotFencedAndBlocksNothing_TheDcChanges) {
   stop_manager(1);
   EXPECT_EQ(web_.size(), 1U);
   EXPECT_FALSE(entry("4"));
   EXPECT_EQ(fenced_, Names{});
 }
 
-TEST_P(AddedNode, IsNotPending_ItsCorosyncRunsBeforeItsManager) {
+TEST_F(AddedNode, IsNotPending_ItsCorosyncRunsBeforeItsManager) {
   start_corosync({4});
   stop_manager(1);
   EXPECT_EQ(web_.size(), 1U);
@@ -33,7 +32,7 @@ TEST_P(AddedNode, IsNotPending_ItsCorosyncRunsBeforeItsManager) {
   EXPECT_EQ(fenced_, Names{});
 }
 
-TEST_P(AddedNode, IsNotFenced_TheWholeClusterRestarts) {
+TEST_F(AddedNode, IsNotFenced_TheWholeClusterRestarts) {
   power_off({1, 2, 3});
   start_corosync({1, 2, 3});
   for (const std::uint32_t node : {1U, 2U, 3U}) start_managers({node});
@@ -41,7 +40,7 @@ TEST_P(AddedNode, IsNotFenced_TheWholeClusterRestarts) {
   EXPECT_EQ(fenced_, Names{});
 }
 
-TEST_P(AddedNode, IsNotFencedAfterItsRemoval_AControllerRestartsFromADiskThatIsBehind) {
+TEST_F(AddedNode, IsNotFencedAfterItsRemoval_AControllerRestartsFromADiskThatIsBehind) {
   boot({4});
   stop_manager(4);
   power_off({4});
@@ -58,7 +57,7 @@ TEST_P(AddedNode, IsNotFencedAfterItsRemoval_AControllerRestartsFromADiskThatIsB
   EXPECT_EQ(fenced_, Names{});
 }
 
-TEST_P(AddedNode, GetsStartupFencing_ItHasJoinedOnce) {
+TEST_F(AddedNode, GetsStartupFencing_ItHasJoinedOnce) {
   boot({4});
   EXPECT_TRUE(entry("4"));
   power_off({1, 2, 3, 4});
@@ -67,7 +66,7 @@ TEST_P(AddedNode, GetsStartupFencing_ItHasJoinedOnce) {
   EXPECT_EQ(web_, Ids{});
 }
 
-TEST_P(AddedNode, GetsStartupFencing_OnlyTheLosingConfigurationHasItsEntry) {
+TEST_F(AddedNode, GetsStartupFencing_OnlyTheLosingConfigurationHasItsEntry) {
   const auto before = group_.disks();
   boot({4});
   power_off({1, 2, 3, 4});
@@ -80,14 +79,14 @@ TEST_P(AddedNode, GetsStartupFencing_OnlyTheLosingConfigurationHasItsEntry) {
   EXPECT_EQ(web_, Ids{});
 }
 
-TEST_P(AddedNode, GetsStartupFencing_ANodeThatMayKnowItIsMissing) {
+TEST_F(AddedNode, GetsStartupFencing_ANodeThatMayKnowItIsMissing) {
   power_off({1, 2, 3});
   boot({1, 2});
   EXPECT_TRUE(entry("4"));
   EXPECT_EQ(web_, Ids{});
 }
 
-TEST_P(AddedNode, StaysNew_AnotherNewNodeJoinsAndBecomesTheDc) {
+TEST_F(AddedNode, StaysNew_AnotherNewNodeJoinsAndBecomesTheDc) {
   list({1, 2, 3, 4, 5});
   boot({5});
   for (const std::uint32_t node : {1U, 2U, 3U}) stop_manager(node);

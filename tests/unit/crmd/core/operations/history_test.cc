@@ -146,13 +146,5 @@ TEST_F(LostOrder, OfAMonitor_IsSentAgainAndKeepsTheEndOfAMigration) {
   EXPECT_TRUE(record().first_child("lrm_rsc_op", "r0_migrate_from_0"));
 }
 
-TEST_F(LostOrder, OfAStop_LeavesADoubtBelowLevelFour) {
-  for (const std::uint32_t node : {1U, 2U, 3U}) group_.protocols[node] = {1, 3};
-  lose_after("start", "stop", "0");
-  ASSERT_TRUE(record()) << "nothing would stop the resource if it is deleted";
-  EXPECT_EQ(record().attribute("was-active"), "true");
-  EXPECT_TRUE(group_.same_everywhere());
-}
-
 }  // namespace
 }  // namespace systole::crmd

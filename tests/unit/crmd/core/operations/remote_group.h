@@ -51,8 +51,7 @@ inline GraphAction fence_far() {
 /// A group in which one node holds the connection to the remote node "far".
 class RemoteNodes : public testing::Test {
  protected:
-  explicit RemoteNodes(base::ProtocolRange protocol = base::kSupportedProtocol) {
-    for (const std::uint32_t node : {1, 2, 3}) group_.protocols[node] = protocol;
+  RemoteNodes() {
     group_.form({1, 2, 3});
     coordinator_ = group_[1].coordinator()->value();
     holder_ = coordinator_ == 2 ? 3 : 2;

@@ -261,11 +261,8 @@ TEST_F(RemoteNodes, MigrationWhoseAnswerIsLost_KeepsItsTargetOnRecord) {
   EXPECT_EQ(entry.attribute("rc-code"), "1");
 }
 
-class MigrationThatRunsOn : public RemoteNodes,
-                            public testing::WithParamInterface<base::ProtocolLevel> {
+class MigrationThatRunsOn : public RemoteNodes {
  protected:
-  MigrationThatRunsOn() : RemoteNodes({1, GetParam()}) {}
-
   /// The connection is lost during a migration to another node, where a stop then succeeds.
   void SetUp() override {
     configure_connection();
@@ -292,9 +289,7 @@ class MigrationThatRunsOn : public RemoteNodes,
   std::string target_ = base::cat("node", other_);
 };
 
-INSTANTIATE_TEST_SUITE_P(Levels, MigrationThatRunsOn, testing::Values(5, 6));
-
-TEST_P(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
+TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
   connect(holder_, "start", {"d1"});
   plan({on_far("stop", holder_)});
   finish(holder_, 0);
@@ -302,7 +297,7 @@ TEST_P(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
   EXPECT_TRUE(group_.same_everywhere());
 }
 
-TEST_P(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceIsFenced) {
+TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceIsFenced) {
   plan({fence_far()});
   const auto fencings = group_.effects<effect::Fence>(coordinator_);
   ASSERT_EQ(fencings.size(), 1U);

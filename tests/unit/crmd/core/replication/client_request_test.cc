@@ -103,27 +103,11 @@ TEST_F(NewerRequests, ATransactionHasALimit) {
   EXPECT_EQ(commit(steps), base::Errc::kTooLarge);
 }
 
-TEST_F(NewerRequests, AnOlderNodeStaysOut_WhileThereIsTransientUtilization) {
-  group_.form({1, 2});
-  set_utilization("4");
-  group_.protocols[3] = {1, kPacemaker3Level - 1};
-  group_.start(3);
-  group_.view({1, 2, 3}, {3}, {}, true);
-  EXPECT_EQ(group_.effects<effect::Exit>(3).size(), 1U);
-}
-
-TEST_F(NewerRequests, WaitUntilNoMemberIsOlder) {
+TEST_F(NewerRequests, UpgradeReachesTheSchemaOfPacemaker3) {
   group_.disks()[1].text =
       "<cib validate-with='pacemaker-3.9' epoch='9'><configuration><crm_config/>"
       "<nodes/><resources/><constraints/></configuration></cib>";
-  group_.protocols[3] = {1, kPacemaker3Level - 1};
   group_.form({1, 2, 3});
-  EXPECT_EQ(commit(create("a")), base::Errc::kUnsupported);
-  EXPECT_EQ(ask("cib_upgrade", ""), base::Errc::kSchemaUnchanged);
-  set_utilization("4");
-  EXPECT_EQ(count("//nvpair[@name='cpu']"), 0U);
-
-  scenes::lose(group_, {1, 2}, {3});
   EXPECT_EQ(commit(create("a")), std::nullopt);
   EXPECT_EQ(ask("cib_upgrade", ""), std::nullopt);
   EXPECT_EQ(count("/cib[@validate-with='pacemaker-4.0']"), 1U);

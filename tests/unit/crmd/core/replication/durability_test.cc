@@ -34,20 +34,6 @@ TEST(Durability, WaitsWithTheAnswer_WhileAMinorityHasIt) {
   EXPECT_EQ(group.effects<effect::ReplyCib>(1).size(), 1U);
 }
 
-TEST(Durability, SaysSo_WhenTooManyDisksAreFullAtLevelOne) {
-  Group group(3);
-  group.protocols[3] = base::kReleaseOneProtocol;
-  group.form({1, 2, 3});
-  group.fail_disk(1);
-  group.fail_disk(2);
-  group.clear();
-  group.ask(1, Group::option("a", "1"));
-  ASSERT_EQ(group.effects<effect::ReplyCib>(1).size(), 1U);
-  const CibAnswer answer = group.effects<effect::ReplyCib>(1)[0].answer;
-  ASSERT_TRUE(answer.error);
-  EXPECT_EQ(answer.error->code, base::Errc::kNoSpace);
-}
-
 TEST(Durability, OneFullDiskOfThree_DoesNotMatter) {
   Group group(3);
   group.form({1, 2, 3});

@@ -9,18 +9,7 @@ namespace {
 
 using scenes::sent;
 
-constexpr base::ProtocolRange kOnlyTwo{2, 2};
 constexpr base::ProtocolRange kFuture{8, 9};
-
-bool uses_level_two(Group& group, std::uint32_t node) {
-  static int change = 0;
-  group.clear();
-  group.ask(node, Group::option("probe", std::to_string(++change)));
-  EXPECT_EQ(group.effects<effect::ReplyCib>(node).size(), 1U);
-  EXPECT_NE(sent<message::Stored>(group, node).empty(),
-            sent<message::Durable>(group, node).empty());
-  return !sent<message::Stored>(group, node).empty();
-}
 
 /// The controller of node 3 dies, and one that offers `range` replaces it and stays out.
 void replace_by_outsider(Group& group, base::ProtocolRange range) {
@@ -37,28 +26,30 @@ void replace_by_outsider(Group& group, base::ProtocolRange range) {
   group.handle(1, event::TimerFired{{TimerId::Kind::kGrace, 3}});
 }
 
-TEST(Negotiation, GroupUsesLevelOne_OnlyWhileAMemberNeedsIt) {
-  Group group(3);
-  group.form({1, 2});
-  EXPECT_TRUE(uses_level_two(group, 1));
-  group.protocols[3] = base::kReleaseOneProtocol;
-  group.start(3);
-  group.view({1, 2, 3}, {3}, {}, true);
-  EXPECT_FALSE(uses_level_two(group, 1));
-  EXPECT_TRUE(group.same_everywhere());
-  scenes::lose(group, {1, 2}, {3});
-  EXPECT_TRUE(uses_level_two(group, 1));
-}
-
 TEST(Negotiation, OutsiderExitsAndSaysWhy_AndIsNotFenced) {
   Group group(3);
-  for (const std::uint32_t node : {1U, 2U, 3U}) group.protocols[node] = base::kReleaseOneProtocol;
   group.form({1, 2, 3});
-  replace_by_outsider(group, kOnlyTwo);
+  replace_by_outsider(group, kFuture);
   const effect::Exit exit = group.effects<effect::Exit>(3).at(0);
   EXPECT_EQ(exit.after, effect::After::kStayDown);
-  EXPECT_NE(exit.reason.find("supports peer protocol 2, but the cluster needs level 1"),
+  EXPECT_NE(exit.reason.find("supports peer protocol 8-9, but the cluster needs level 7"),
             std::string::npos);
+  EXPECT_TRUE(group[1].synchronized());
+  EXPECT_TRUE(sent<message::GivenUp>(group, 1).empty());
+}
+
+TEST(Negotiation, NodeThatAlsoOffersLowerLevelsJoins) {
+  Group group(3);
+  group.protocols[3] = {1, 7};
+  group.form({1, 2, 3});
+  EXPECT_TRUE(group[3].synchronized());
+  EXPECT_TRUE(group.same_everywhere());
+}
+
+TEST(Negotiation, NodeThatOffersOnlyLowerLevelsStaysOut) {
+  Group group(3);
+  group.form({1, 2, 3});
+  replace_by_outsider(group, {1, 6});
   EXPECT_TRUE(group[1].synchronized());
   EXPECT_TRUE(sent<message::GivenUp>(group, 1).empty());
 }
@@ -100,14 +91,14 @@ TEST(Negotiation, WorkingNodeStays_TheOutsiderWasAloneForAMoment) {
 TEST(Negotiation, SummaryCarriesTheRangeAndTheLineage) {
   message::Summary summary;
   summary.feature_set = "3.16.1";
-  summary.protocol = kOnlyTwo;
+  summary.protocol = kFuture;
   summary.stamp.lineage.origin = "origin";
   record_change(summary.stamp.lineage, "branch", {NodeNumber(2), 1001});
   const base::Result<Message> decoded = decode(encode(summary));
   ASSERT_TRUE(decoded.ok());
   const auto& read = std::get<message::Summary>(*decoded);
   EXPECT_EQ(read.feature_set, "3.16.1");
-  EXPECT_EQ(read.protocol, kOnlyTwo);
+  EXPECT_EQ(read.protocol, kFuture);
   EXPECT_EQ(read.stamp, summary.stamp);
 }
 

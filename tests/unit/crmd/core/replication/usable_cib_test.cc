@@ -12,8 +12,6 @@ namespace {
 
 class UsableCib : public testing::Test {
  protected:
-  static constexpr base::ProtocolRange kOlder{1, 3};
-
   void store(std::uint32_t node, std::string_view feature_set) {
     group_.disks()[node].text = base::cat(
         "<cib crm_feature_set='", feature_set, "' validate-with='none' epoch='9'><configuration>",
@@ -72,49 +70,12 @@ TEST_F(UsableCib, FileWithoutAConfigurationKeepsTheNodeOut) {
   expect_stays_out(1, "no configuration section");
 }
 
-TEST_F(UsableCib, LaterFeatureSetKeepsANodeOutThatIsLimitedToOlderLevels) {
-  store(1, "3.20.0");
-  group_.protocols[1] = kOlder;
-  group_.start(1);
-  expect_stays_out(1, "needs peer protocol level 4");
-}
-
-TEST_F(UsableCib, OlderNodeDoesNotLowerTheLevelOfALaterFeatureSet) {
-  store(1, "3.20.0");
-  group_.form({1, 2});
-  group_.protocols[3] = kOlder;
-  group_.start(3);
-  group_.view({1, 2, 3}, {3}, {}, true);
-  expect_stays_out(3, "the cluster needs level 7");
-  group_.ask(1, Group::option("batch-limit", "1"));
-  EXPECT_TRUE(scenes::has_option(group_, 2, "batch-limit"));
-}
-
-TEST_F(UsableCib, LaterFeatureSetDoesNotEnterAClusterOfOlderNodes) {
-  group_.protocols[1] = group_.protocols[2] = kOlder;
-  group_.form({1, 2});
-  store(3, "3.20.0");
-  group_.start(3);
-  group_.clear();
-  group_.view({1, 2, 3}, {3}, {}, true);
-  expect_stays_out(3, "needs peer protocol level 4");
-  EXPECT_EQ(feature_set(1), "3.16.1");
-}
-
-TEST_F(UsableCib, FeatureSetIsRaisedOnlyWithoutOlderMembers) {
-  group_.protocols[3] = kOlder;
+TEST_F(UsableCib, FeatureSetIsRaisedByAPatch) {
   group_.form({1, 2, 3});
   const std::string patch =
       "<diff format='2'><change operation='modify' path='/cib'><change-result>"
       "<cib crm_feature_set='3.19.0' epoch='50' num_updates='0' "
       "admin_epoch='0'/></change-result></change></diff>";
-  EXPECT_FALSE(change("cib_modify", "<cib crm_feature_set='3.19.0'/>"));
-  EXPECT_FALSE(
-      change("cib_replace", "<cib crm_feature_set='3.19.0' epoch='50'><configuration/></cib>"));
-  EXPECT_FALSE(change("cib_apply_diff", patch));
-  EXPECT_EQ(feature_set(2), "3.16.1");
-  EXPECT_TRUE(group_.same_everywhere());
-  scenes::lose(group_, {1, 2}, {3});
   EXPECT_TRUE(change("cib_apply_diff", patch));
   EXPECT_EQ(feature_set(2), "3.19.0");
 }
@@ -128,19 +89,15 @@ TEST_F(UsableCib, ChangeThatWouldMakeItUnusableIsRefused) {
   EXPECT_EQ(feature_set(2), "3.20.0");
 }
 
-TEST_F(UsableCib, NewerSpellingDecidesReplicatedChangesOnlyWithoutOlderMembers) {
-  for (const bool mixed : {false, true}) {
-    group_ = Group(3);
-    if (mixed) group_.protocols[2] = kOlder;
-    group_.form({1, 2, 3});
-    group_.ask(1, Group::option("stonith-enabled", "true"));
-    group_.ask(1, Group::option("fencing-enabled", "false"));
-    group_.stop(3);
-    scenes::lose(group_, {1, 2}, {3});
-    // A lost node may be deleted only if it does not have to be fenced.
-    EXPECT_EQ(change("cib_delete", "<node id='3'/>"), !mixed);
-    EXPECT_TRUE(group_.same_everywhere());
-  }
+TEST_F(UsableCib, NewerSpellingDecidesReplicatedChanges) {
+  group_.form({1, 2, 3});
+  group_.ask(1, Group::option("stonith-enabled", "true"));
+  group_.ask(1, Group::option("fencing-enabled", "false"));
+  group_.stop(3);
+  scenes::lose(group_, {1, 2}, {3});
+  // A lost node may be deleted only if it does not have to be fenced.
+  EXPECT_TRUE(change("cib_delete", "<node id='3'/>"));
+  EXPECT_TRUE(group_.same_everywhere());
 }
 
 }  // namespace

@@ -10,8 +10,6 @@ namespace {
 
 class InterruptedMigration : public RunningCluster {
  protected:
-  using RunningCluster::RunningCluster;
-
   void place_on(int node) {
     configure(primitive("guest", meta("allow-migrate")), prefer("guest", node));
   }
@@ -122,16 +120,14 @@ TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenThatWasCutOffDuringARefr
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{2});
 }
 
-class MigrationAtLevelFive : public InterruptedMigration {
- protected:
-  MigrationAtLevelFive() : InterruptedMigration(base::ProtocolRange{1, 5}) {}
-};
-
-TEST_F(MigrationAtLevelFive, IsLookedForEverywhere_WhenANodeIsFencedBeforeItsProbe) {
-  configure(primitive("guest", meta("allow-migrate")), prefer("guest", 3) + prefer("guest", 1, 50));
+TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenItsSourceIsFencedBeforeItsProbe) {
+  place_on(3);
+  hold("migrate_to guest node3");
+  place_on(2);
   hold("monitor guest node3");
   refresh("guest", 3);
   appear("guest", 2);
+  place_on(1);
   lose_node(3);
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{1});
   expect_settled();
@@ -246,12 +242,7 @@ TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenAClientHasWrittenAHighPositi
   call_off_migration();
 }
 
-class MigrationAtLevelThree : public InterruptedMigration {
- protected:
-  MigrationAtLevelThree() : InterruptedMigration({1, 3}) {}
-};
-
-TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownAfterTheReturn) {
+TEST_F(InterruptedMigration, LeavesNoDoubt_WhenItsTargetShutsDownAfterTheReturn) {
   clocks_ = {{1, 1000}, {2, 1000}};
   place_on(1);
   place_on(2);
@@ -264,7 +255,7 @@ TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownAfterTheReturn
   EXPECT_FALSE(xml::find(group_.node_state(1, 2), "lrm_resource", "guest").attribute("was-active"));
 }
 
-TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownBeforeItsSourceHasStopped) {
+TEST_F(InterruptedMigration, LeavesNoDoubt_WhenItsTargetShutsDownBeforeItsSourceHasStopped) {
   place_on(1);
   hold("migrate_to guest node1");
   hold("stop guest node1");
@@ -279,7 +270,7 @@ TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownBeforeItsSourc
   EXPECT_FALSE(record.attribute("was-active"));
 }
 
-TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItHasEndedAndTheSourceIsLostDuringALaterStop) {
+TEST_F(InterruptedMigration, LeavesNoDoubt_WhenItHasEndedAndTheSourceIsLostDuringALaterStop) {
   place_on(2);
   place_on(3);
   // Without allow-migrate, the guest returns by a stop and a start.
@@ -291,7 +282,7 @@ TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItHasEndedAndTheSourceIsLostDuri
   EXPECT_EQ(finished("stop guest node3"), Names{});
 }
 
-TEST_F(MigrationAtLevelThree, LeavesADoubt_WhenOnlyTheClockPutsTheStopOnItsTargetAfterIt) {
+TEST_F(InterruptedMigration, LeavesADoubt_WhenOnlyTheClockPutsTheStopOnItsTargetAfterIt) {
   clocks_ = {{1, 1000}, {2, 5000}};
   place_on(1);
   hold("migrate_to guest node1");
@@ -366,13 +357,8 @@ TEST_F(MigrationWithChangedParameter, BecomesARestart_WhenItsNodeIsInStandby) {
   EXPECT_EQ(finished_, (Names{"stop guest node1", "start guest node2"}));
 }
 
-class BelowLevelThree : public InterruptedMigration {
+class RestartedControllers : public InterruptedMigration {
  protected:
-  void lower_level() {
-    group_.protocols[3] = {1, 2};
-    restart_controller(3);
-  }
-
   /// The guest is on its way from node1 to node2, and is then wanted on node3.
   void restart_all_during_migration(const std::string& also_held = "") {
     clocks_ = {{1, 1000}, {2, 1001}, {3, 1001}};
@@ -383,7 +369,6 @@ class BelowLevelThree : public InterruptedMigration {
     hold("monitor guest node1");
     hold(also_held);
     for (const std::uint32_t node : members_) group_.stop(node);
-    group_.protocols[3] = {1, 2};
     group_.form(members_);
     place_on(3);
   }
@@ -398,22 +383,14 @@ class BelowLevelThree : public InterruptedMigration {
   }
 };
 
-TEST_F(BelowLevelThree, AMigrationBecomesAStopAndAStart) {
-  lower_level();
-  place_on(1);
-  finished_.clear();
-  place_on(2);
-  EXPECT_EQ(finished_, (Names{"stop guest node1", "start guest node2"}));
-}
-
-TEST_F(BelowLevelThree, AMigrationThatOutlastsAllControllersIsLookedForOnItsTarget) {
+TEST_F(RestartedControllers, AMigrationThatOutlastsAllControllersIsLookedForOnItsTarget) {
   restart_all_during_migration();
   release("migrate_to guest node1");
   release("monitor guest node1");
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
 }
 
-TEST_F(BelowLevelThree, AProbeThatALateMigrationOvertakesIsRepeated) {
+TEST_F(RestartedControllers, AProbeThatALateMigrationOvertakesIsRepeated) {
   restart_all_during_migration("monitor guest node2");
   release("migrate_to guest node1");
   // The probe has looked before the arrival.
@@ -423,45 +400,17 @@ TEST_F(BelowLevelThree, AProbeThatALateMigrationOvertakesIsRepeated) {
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
 }
 
-TEST_F(BelowLevelThree, APromotableResourceIsRestartedInsteadOfReloaded) {
-  reloads_ = true;
-  configure_database("a");
-  set_attribute("node1", "master-db", "5");
-  configure_database("b");
-  ASSERT_EQ(finished("reload-agent db node1").size(), 1U);
-  lower_level();
-  finished_.clear();
-  configure_database("c");
-  EXPECT_EQ(finished("db node1"),
-            (Names{"demote db node1", "stop db node1", "start db node1", "promote db node1"}));
-}
-
-TEST_F(BelowLevelThree, AReloadFromAHigherLevelKeepsThePromotedRole) {
+TEST_F(RestartedControllers, AReloadInFlightKeepsThePromotedRole) {
   reloads_ = true;
   configure_database("a");
   set_attribute("node2", "master-db", "5");
   hold("reload-agent db node2");
   configure_database("b");
-  lower_level();
+  restart_controller(3);
   set_attribute("node1", "master-db", "9");
   finished_.clear();
   release("reload-agent db node2");
   EXPECT_EQ(finished("mote"), (Names{"demote db node2", "promote db node1"}));
-}
-
-TEST_F(BelowLevelThree, AMigrationFromAHigherLevelIsFoundOnItsTarget_WhenItsSourceIsFenced) {
-  place_on(2);
-  hold("migrate_to guest node2");
-  place_on(1);
-  appear("guest", 1);
-  place_on(3);
-  lower_level();
-  // A fencing right after a boot would not count.
-  group_.pass(std::chrono::seconds(120));
-  finished_.clear();
-  group_.handle(1, event::FenceObserved{"node2", "reboot", true, "node3"});
-  lose_node(2);
-  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
 }
 
 /// `guest` is ordered after `network`, which runs on node3.

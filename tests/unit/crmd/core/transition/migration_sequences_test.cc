@@ -46,9 +46,7 @@ class MigrationSequence : public RunningCluster, public testing::WithParamInterf
       steps_ += base::cat(" refresh:", node);
       refresh("guest", node);
     } else if (kind == 6) {
-      // Positions order the operations at level 4, and times at level 3.
-      group_.protocols[node] = {1, 2 + draw(2)};
-      steps_ += base::cat(" level:", node, "=", group_.protocols[node].highest);
+      steps_ += base::cat(" controller:", node);
       restart_controller(node);
     } else {
       steps_ += " restart";

@@ -306,19 +306,6 @@ TEST_P(OwedChain, OfAGroupAndAClone_RestartsEachResourceOnce) {
 
 INSTANTIATE_TEST_SUITE_P(Interrupted, OwedChain, testing::Bool());
 
-TEST(OwedWork, IsNotRecorded_WhileAMemberOfLevelOneMayBecomeCoordinator) {
-  model::Obligations obligations;
-  obligations.entries.emplace_back().done_by = 2;
-  obligations.triggers.push_back({.actions = {1}, .entries = {0}});
-  for (const base::ProtocolLevel level : {1, 2}) {
-    ControllerState state(nullptr);
-    state.agreement.level = level;
-    OwedWorkTracker tracker = track_owed_work(state.transition_context(), obligations, {});
-    tracker.action_starts(1);
-    EXPECT_EQ(tracker.take_changes().empty(), level == 1);
-  }
-}
-
 /// A clone with notifications and an instance on each node.
 class OwedNotification : public RunningCluster {
  protected:

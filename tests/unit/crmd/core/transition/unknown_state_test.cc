@@ -7,8 +7,6 @@ namespace {
 
 class UnknownState : public RunningCluster {
  protected:
-  using RunningCluster::RunningCluster;
-
   /// The next plan sees this together with the next change, and its probe stays in flight.
   void erase_history(const std::string& resource, const std::string& node) {
     event::ResourceCall call;
@@ -88,12 +86,7 @@ TEST_F(UnknownState, OfOneResource_DoesNotDelayAnUnrelatedStop) {
   EXPECT_EQ(finished_, Names{"stop web node3"});
 }
 
-class UnknownStateAtLevelFive : public UnknownState {
- protected:
-  UnknownStateAtLevelFive() : UnknownState(base::ProtocolRange{1, 5}) {}
-};
-
-TEST_F(UnknownStateAtLevelFive, OfAnUnmanagedResource_IsKnownAgainWhenItsNodeLeavesBeforeTheProbe) {
+TEST_F(UnknownState, OfAnUnmanagedResource_IsKnownAgainBeforeItsNodeLeaves) {
   configure(primitive("web"), prefer("web", 2));
   set_attribute("node2", "maintenance", "true");
   group_.handle(2, event::ShutdownRequested{});
@@ -107,10 +100,12 @@ TEST_F(UnknownStateAtLevelFive, OfAnUnmanagedResource_IsKnownAgainWhenItsNodeLea
   erase_history("web", "node2");
   group_.handle(1, event::PlanReady{request.id, policy::plan(*snapshot).graph});
   group_.release_messages();
-  ASSERT_FALSE(group_.effects<effect::Exit>(2).empty());
+  ASSERT_TRUE(group_.effects<effect::Exit>(2).empty()) << "the probe must come first";
+  release("monitor web node2");
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
   const xml::Element last = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "web_last_0");
   ASSERT_TRUE(last);
-  EXPECT_EQ(last.attribute("operation"), "start");
+  EXPECT_EQ(last.attribute("rc-code"), "0");
 }
 
 TEST_F(UnknownState, OfAResourceThatAnOfflineNodeStillRuns_IsNotCausedByARefresh) {
