@@ -8,7 +8,8 @@ from tests.package import founding, scenarios
 
 UPGRADE = "dpkg --install /packages/systole*.deb"
 RPM_SCRIPT = "sh /root/check-upgrade.sh 2"
-FILES = "dpkg-query --show 'systole*'; stat --format='%n %i' /usr/sbin/systole /usr/sbin/pacemakerd /usr/share/doc/systole*/copyright"
+FILES = ("dpkg-query --show 'systole*';"
+         " stat --format='%n %i' /usr/sbin/systole /usr/sbin/pacemakerd /usr/share/doc/systole*/copyright")
 
 
 def expect_refusal(node: machines.Machine, reason: str, commands: tuple[str, ...] = (UPGRADE, RPM_SCRIPT)) -> None:
