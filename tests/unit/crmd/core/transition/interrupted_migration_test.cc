@@ -202,6 +202,25 @@ TEST_F(InterruptedMigration, KeepsTheTrueTimes_WhenTheClockOfItsSourceIsBehind) 
   EXPECT_EQ(entry.attribute("last-rc-change"), "1000");
 }
 
+/// Such an entry can be left from a release before 0.3, through any number of rolling upgrades.
+TEST_F(InterruptedMigration, IsOrderedByTime_WhenItsEntryHasNoPosition) {
+  clocks_ = {{1, 5000}, {2, 1000}, {3, 1000}};
+  for (const int node : {1, 2}) place_on(node);
+  CibRequest request;
+  request.operation = "cib_modify";
+  request.section = "status";
+  request.input = "<lrm_rsc_op id='guest_migrate_to_0' stream-position=''/>";
+  group_.ask(1, request);
+  // The transition numbers of another DC do not tell the order.
+  restart_controller(1);
+  finished_.clear();
+  configure(primitive("guest", meta("target-role", "Stopped")), "");
+  EXPECT_EQ(finished_, Names{"stop guest node2"});
+  expect_settled();
+  const xml::Element stop = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "guest_last_0");
+  EXPECT_EQ(stop.attribute("last-rc-change"), "5001");
+}
+
 TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenItsSourceIsRefreshed) {
   place_on(1);
   hold("migrate_to guest node1");
