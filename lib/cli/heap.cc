@@ -43,6 +43,8 @@ void prepare_heap_for_short_run() {
   mallopt(M_MMAP_THRESHOLD, kLargestInHeap);
   mallopt(M_TRIM_THRESHOLD, kGrowth);
   mallopt(M_TOP_PAD, kGrowth);
+  // Each large request would merge the many small blocks that malloc has set aside for reuse.
+  mallopt(M_MXFAST, 0);
   // A second thread, which checks the schema meanwhile, has a heap of its own: with one for both
   // they wait for each other's locks.
   mallopt(M_ARENA_MAX, 2);

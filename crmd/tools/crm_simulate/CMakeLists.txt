@@ -17,9 +17,13 @@ systole_library(crmd_simulate
   DEPS crmd_prediction crmd_tools_input policy_verify policy_core policy_render lib_cib lib_cib_model lib_cli lib_xml lib_base
 )
 
+# Sanitizers have their own operator new.
+if(NOT SYSTOLE_SANITIZE)
+  set(populated_new populated_new.cc)
+endif()
 systole_executable(crm_simulate
   OUTPUT crm_simulate
-  SOURCES main.cc
+  SOURCES main.cc ${populated_new}
   DEPS crmd_simulate lib_cli lib_xml
   INSTALL sbin COMBINED tools
 )
