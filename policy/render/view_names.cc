@@ -189,7 +189,7 @@ std::string_view name_of(view::ProblemKind kind) {
     case view::ProblemKind::kMirrorCopiesDiffer:
       return "mirror_copies_differ";
     case view::ProblemKind::kMirrorUnconverted:
-      return "mirror_unconverted";
+      return "unconverted_mirror";
     case view::ProblemKind::kNoRealServer:
       return "no_real_server";
     case view::ProblemKind::kLeftoverClaim:

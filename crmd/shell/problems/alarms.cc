@@ -57,6 +57,7 @@ bool is_among(const Key& key, const auto& kinds) {
   return std::ranges::any_of(kinds, [&](view::ProblemKind kind) { return is(key, kind); });
 }
 
+/// The subject of such a problem is one of View::mirror_copies, so no other id may begin like this.
 bool is_of_mirror(const Key& key) {
   return key.task.starts_with("mirror-");
 }

@@ -216,7 +216,7 @@ TEST(UnconvertedMirror, IsOneProblem_AndKeepsRunning) {
   EXPECT_EQ(view.health, Health::kDegraded);
   EXPECT_TRUE(view.planned_actions.empty());
   ASSERT_EQ(view.problems.size(), 1U);
-  EXPECT_EQ(render::name_of(view.problems[0].kind), "mirror_unconverted");
+  EXPECT_EQ(render::name_of(view.problems[0].kind), "unconverted_mirror");
   EXPECT_THAT(render::problem_message(view, view.problems[0]),
               HasSubstr("run systole mirror convert db)"));
 }

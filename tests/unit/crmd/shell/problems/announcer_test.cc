@@ -64,6 +64,19 @@ TEST_F(Announcing, ReportsADeadDiskOnce_UntilTheNewOneHasCaughtUp) {
   EXPECT_FALSE(announcer_.next_review());
 }
 
+TEST_F(Announcing, ReportsAnUnconvertedMirror_AlthoughNoCopyReports) {
+  const auto use = [&](const std::string& agent) {
+    const std::string head = "id='db-drbd' class='ocf' " + agent + ">";
+    cluster_.resources = "<clone id='db-mirror'><primitive " + head + "</primitive></clone>";
+    cluster_.history_a = cluster_.history_b =
+        base::cat("<lrm_resource ", head, policy::done("db-drbd", "start", 1), "</lrm_resource>");
+  };
+  use("provider='linbit' type='drbd'");
+  EXPECT_EQ(pass("", ""), Tasks{"unconverted-mirror"});
+  use("provider='systole' type='mirror'");
+  EXPECT_EQ(pass("", ""), Tasks{"unconverted-mirror-ended"});
+}
+
 TEST_F(Announcing, IgnoresAShortProblemAndAShortRecovery) {
   const std::string stray = nvpair("#systole-stray-units-1", "x.service");
   EXPECT_EQ(pass("", stray, 20), Tasks());
