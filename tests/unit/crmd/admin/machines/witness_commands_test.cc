@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/admin/change/witness_consent.h"
 #include "crmd/admin/fences/witness_node.h"
@@ -91,10 +93,15 @@ TEST_F(WitnessCommands, TheSameCommandRepairsUnderANewId) {
 }
 
 TEST_F(WitnessCommands, AWorkingRecordIsHandedOver) {
-  given(kAddWitness);
+  const auto calls_of = [](const Outcome& outcome, const std::string& verb) {
+    return std::ranges::count_if(outcome.changes, [&](const std::string& change) {
+      return change.find("systole-guard " + verb) != std::string::npos;
+    });
+  };
+  EXPECT_EQ(calls_of(given(kAddWitness), "create"), 1);
   const Outcome replaced = given(kUseEtcd);
-  EXPECT_TRUE(replaced.says("Moving the record to the new witness."));
-  EXPECT_FALSE(replaced.says("Creating the record."));
+  EXPECT_EQ(calls_of(replaced, "follow"), 1);
+  EXPECT_EQ(calls_of(replaced, "create"), 0);
 }
 
 TEST_F(WitnessCommands, ADeadWitnessCanBeReplaced) {
