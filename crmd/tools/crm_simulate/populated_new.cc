@@ -9,6 +9,8 @@
 
 void* operator new(std::size_t size) {
   if (void* const memory = systole::cli::allocate_populated(size)) return memory;
+  // The handler of the tools reports the lack of memory and exits.
+  if (const std::new_handler handler = std::get_new_handler()) handler();
   throw std::bad_alloc();
 }
 
