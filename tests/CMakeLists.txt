@@ -11,14 +11,14 @@ endif()
 # Sub-folders of tests/, lowest first.
 add_subdirectory(unit)
 add_subdirectory(simulation)
-add_subdirectory(scenarios)
-add_subdirectory(properties)
-add_subdirectory(conformance)
+add_subdirectory(policy/scenarios)
+add_subdirectory(policy/properties)
+add_subdirectory(compatibility/conformance)
 add_subdirectory(bench)
 add_subdirectory(fuzz)
-add_subdirectory(cluster)
-add_subdirectory(tools)
-add_subdirectory(import_command)
+add_subdirectory(system/cluster)
+add_subdirectory(compatibility/tools)
+add_subdirectory(compatibility/import_command)
 
 # The first line of the changelog gives the Debian packages their version.
 add_test(NAME package_version COMMAND head -n 1 ${CMAKE_SOURCE_DIR}/packaging/debian/changelog)
@@ -29,6 +29,16 @@ set_tests_properties(package_version PROPERTIES LABELS "unit"
 add_test(NAME glibc_symbols COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/lint/glibc_symbols.py ${CMAKE_BINARY_DIR})
 set_tests_properties(glibc_symbols PROPERTIES LABELS "conformance")
 
-add_test(NAME mutant_patches COMMAND python3 -B -m unittest tests.mutants.test_patches
+add_test(NAME mutant_patches COMMAND python3 -B -m unittest tests.simulation.mutants.test_patches
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(mutant_patches PROPERTIES LABELS "unit")
+
+# The judges of the long tests, and the simulated fence devices.
+add_test(NAME bench_days COMMAND python3 -B -m tests.faults.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME bench_days_mirror COMMAND python3 -B -m tests.faults.mirror.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME bench_standby COMMAND python3 -B -m tests.system.standby.verdicts_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME soak_year COMMAND python3 -B -m tests.system.soak.year.verdict_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME soak_leaks COMMAND python3 -B -m tests.system.soak.leaks_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME fence_devices COMMAND python3 -B -m tests.harness.devices.test_agents WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(bench_days bench_days_mirror bench_standby soak_year soak_leaks fence_devices
+                     PROPERTIES LABELS "unit;release" TIMEOUT 300)

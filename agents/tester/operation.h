@@ -40,7 +40,7 @@ ResourceKind resource_kind(const Settings& settings, const ocf::Metadata& metada
 bool gets_notifications(const Settings& settings, const ocf::Metadata& metadata);
 
 /// The operation that the controller of a cluster with the single node `node` would send to the
-/// executor. tests/cluster/test_agent_kit.py compares it with that of a real cluster.
+/// executor. tests/system/cluster/test_agent_kit.py compares it with that of a real cluster.
 executor::Operation make_operation(const Request& request, const Settings& settings,
                                    const ocf::Metadata& metadata, const std::string& node);
 

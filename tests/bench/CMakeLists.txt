@@ -18,15 +18,6 @@ set_tests_properties(policy_shapes PROPERTIES LABELS "unit;release" TIMEOUT 300)
 add_test(NAME bench_comparison COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/comparison_test.py)
 set_tests_properties(bench_comparison PROPERTIES LABELS "unit;release" TIMEOUT 300)
 
-add_test(NAME bench_days COMMAND python3 -B -m tests.bench.days.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME bench_days_mirror COMMAND python3 -B -m tests.bench.days.mirror.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME bench_standby COMMAND python3 -B -m tests.bench.standby.verdicts_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME soak_year COMMAND python3 -B -m tests.soak.year.verdict_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME soak_leaks COMMAND python3 -B -m tests.soak.leaks_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME fence_devices COMMAND python3 -B -m tests.devices.agents_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(bench_days bench_days_mirror bench_standby soak_year soak_leaks fence_devices
-                     PROPERTIES LABELS "unit;release" TIMEOUT 300)
-
 # No test runs the following programs.
 set(SYSTOLE_TEST_BUILD "")
 

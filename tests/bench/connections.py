@@ -12,9 +12,9 @@ import statistics
 import time
 
 from tests.bench import comparison
-from tests.cluster import connections
-from tests.cluster.connections import PORT, V4
 from tests.harness import lab as labs
+from tests.system.cluster import connections
+from tests.system.cluster.connections import PORT, V4
 
 PROGRAMS = ("systole-tickler", "corosync")
 REQUEST_INTERVAL = 0.02

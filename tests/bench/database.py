@@ -13,9 +13,9 @@ import time
 from collections.abc import Callable
 
 from tests.bench import comparison
-from tests.cluster.recipe import ADDRESS
 from tests.harness import lab as labs
-from tests.lab.service_machines import SECONDS, Machines, SqlClient
+from tests.harness.recipe import ADDRESS
+from tests.harness.uml.service_machines import SECONDS, Machines, SqlClient
 
 LIMIT = 0.5
 RATE_SECONDS = 10

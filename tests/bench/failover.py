@@ -31,9 +31,9 @@ from tests.bench import comparison, database, lvs_checks, two_nodes
 from tests.bench import failover_probes as probes
 from tests.bench.comparison import SYSTOLE, milliseconds, show, show_times
 from tests.bench.failover_lab import PACEMAKER, configure, running_cluster, settle, status_of
-from tests.cluster import demo
-from tests.cluster.watched import WATCHED_PIDS, primitive
 from tests.harness import lab as labs
+from tests.system.cluster import demo
+from tests.system.cluster.watched import WATCHED_PIDS, primitive
 
 OUR_IP, DEBIANS_IP = "ocf:systole:ip", "ocf:heartbeat:IPaddr2"
 ADDRESS = {"ip": demo.ADDRESS, "cidr_netmask": 24}

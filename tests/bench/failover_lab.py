@@ -7,9 +7,9 @@ import tempfile
 import xml.etree.ElementTree as ET
 
 from tests.bench import comparison
-from tests.cluster import bench, demo
 from tests.harness import cluster
 from tests.harness import lab as labs
+from tests.system.cluster import bench, demo
 
 PACEMAKER = "Pacemaker"
 

@@ -14,8 +14,7 @@ import sys
 
 from tests.bench import comparison
 from tests.harness import lab as labs
-from tests.harness import machines
-from tests.lab import image
+from tests.harness.uml import image, machines
 
 SERVICE = "192.0.2.1:80"
 INTERVAL, TIMEOUT = 2, 1

@@ -12,9 +12,9 @@ import sys
 import time
 
 from tests.bench import comparison
-from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import cluster
 from tests.harness import lab as labs
+from tests.system.cluster.node_dashboard import NodeDashboard
 
 SETUP_SECONDS = 600
 

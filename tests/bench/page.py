@@ -13,11 +13,11 @@ import sys
 import time
 
 from tests.bench import comparison
-from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import browser as browsers
 from tests.harness import lab as labs
 from tests.harness.cluster import dummy
 from tests.harness.operated import OperatedTest
+from tests.system.cluster.node_dashboard import NodeDashboard
 
 STATE = '#grid [data-resource="item0"] .state'
 # A task that an animation frame callback posts runs after that frame has been drawn.

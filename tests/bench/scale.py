@@ -16,9 +16,10 @@ import sys
 import tempfile
 import time
 
-from tests.bench import comparison, failover_lab, scale_cluster
-from tests.bench.scale_cluster import WITNESS, Shape
+from tests.bench import comparison, failover_lab
 from tests.harness import lab as labs
+from tests.system.cluster import scale_cluster
+from tests.system.cluster.scale_cluster import WITNESS, Shape
 
 SIZES = {"100": Shape(3, 100), "1000": Shape(3, 1000), "5000": Shape(3, 5000), "16-nodes": Shape(16, 500),
          "remote": Shape(3, 200, remotes=200)}

@@ -12,10 +12,10 @@ from tests.bench import comparison, failover_lab
 from tests.bench import failover_probes as probes
 from tests.bench.comparison import SYSTOLE
 from tests.bench.failover_lab import PACEMAKER
-from tests.cluster import demo
-from tests.cluster.watched import primitive
-from tests.generated.keepalived.sides import KEEPALIVED
 from tests.harness import lab as labs
+from tests.system.cluster import demo
+from tests.system.cluster.watched import primitive
+from tests.system.generated.keepalived.sides import KEEPALIVED
 
 LIMIT = 1.1
 DEFAULT_TOKEN = 3000

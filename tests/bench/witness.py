@@ -15,14 +15,14 @@ import time
 from collections.abc import Callable
 
 from tests.bench import comparison, database
-from tests.bench.days import rows
-from tests.bench.days.mirror import faults, power_log, runner
-from tests.bench.days.runner import LOGS, SITE_ERRORS
+from tests.faults import rows
+from tests.faults.mirror import faults, power_log, runner
+from tests.faults.runner import LOGS, SITE_ERRORS
 from tests.harness import lab as labs
-from tests.lab import mirror_network, mirror_site, systemd_machines
-from tests.lab.mirror_machines import Machine
-from tests.lab.mirror_site import DB, SECONDS, Site
-from tests.lab.service_machines import SqlClient
+from tests.harness.uml import mirror_network, mirror_site, systemd_machines
+from tests.harness.uml.mirror_machines import Machine
+from tests.harness.uml.mirror_site import DB, SECONDS, Site
+from tests.harness.uml.service_machines import SqlClient
 
 LIMIT = 2 / 3
 PRODUCTS = SYSTOLE, PATRONI = "systole", "patroni"

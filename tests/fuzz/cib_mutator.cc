@@ -4,7 +4,7 @@
 
 #include "lib/xml/document.h"
 #include "lib/xml/write.h"
-#include "tests/properties/dice.h"
+#include "tests/policy/properties/dice.h"
 
 namespace systole::fuzz {
 

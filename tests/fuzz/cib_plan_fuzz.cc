@@ -10,7 +10,7 @@
 #include "policy/plan.h"
 #include "tests/fuzz/cib_mutator.h"
 #include "tests/fuzz/fuzz_target.h"
-#include "tests/properties/cluster_generator.h"
+#include "tests/policy/properties/cluster_generator.h"
 
 namespace systole::fuzz {
 namespace {

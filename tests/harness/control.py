@@ -5,7 +5,7 @@ import os
 import sys
 
 from tests.harness import lab as labs
-from tests.harness import machines
+from tests.harness.uml import machines
 
 
 def load(name):

@@ -58,7 +58,8 @@ def run_here(tests):
 def discover(folder):
     """All tests of a folder, by their names."""
     found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py", str(labs.SOURCE)))
-    return {test.id().removeprefix(f"tests.{folder.name}."): test for test in found}
+    package = ".".join(folder.relative_to(labs.SOURCE).parts)
+    return {test.id().removeprefix(f"{package}."): test for test in found}
 
 
 def skipped_names(folder):

@@ -167,7 +167,7 @@ class Scripts(FolderTest):
 
     def test_mypy_requires_annotations_except_in_tests(self):
         untyped = "#!/usr/bin/python3\ndef same(value):\n    return value\n"
-        tests = [self.write(path, untyped) for path in ("tests/cluster/helper.py", "tests/lint/test_tool.py")]
+        tests = [self.write(path, untyped) for path in ("tests/system/cluster/helper.py", "tests/lint/test_tool.py")]
         self.assertEqual(scripts.check_mypy(self.root, tests), [])
         for path in ("agents/tool", "tests/harness/node.py"):
             self.assertIn("no-untyped-def", scripts.check_mypy(self.root, [self.write(path, untyped)])[0])

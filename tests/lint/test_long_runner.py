@@ -32,7 +32,7 @@ class LongRunner(unittest.TestCase):
         self.root = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.root)
         shutil.copy(ROOT / "dev", self.root)
-        stages = shutil.copytree(ROOT / "tests/long", self.root / "tests/long") / "stages.sh"
+        stages = shutil.copytree(ROOT / "tests/harness/long", self.root / "tests/harness/long") / "stages.sh"
         stages.write_text(stages.read_text().partition("\nlong_")[0] + STAGES)
         (self.root / ".gitignore").write_text("build\ncount\nfixed\n")
         subprocess.run(["git", "init", "--quiet", self.root], check=True)

@@ -12,7 +12,7 @@ namespace systole::witness {
 using base::Milliseconds;
 
 /// This node's lease. It never ends later than one term from now. This is rule 6 in
-/// doc/internals/witness.md; change tests/models/witness_lease.pml before you change this file.
+/// doc/internals/witness.md; change tests/simulation/models/witness_lease.pml before this file.
 class Lease {
  public:
   /// `run_id` must differ from that of each earlier guard of this node.

@@ -13,7 +13,7 @@ namespace systole::witness {
 
 /// Makes sure that no two nodes own the same right. It has no clock, and does not know what a right
 /// is for. These are rules 1 to 3 in doc/internals/witness.md; change
-/// tests/models/witness_record.pml before you change this class.
+/// tests/simulation/models/witness_record.pml before you change this class.
 class Rights {
  public:
   Rights(Tenures tenures, RightMap promised)

@@ -11,8 +11,8 @@ import re
 import statistics
 import time
 
-from tests.bench import scale_cluster
 from tests.harness import lab as labs
+from tests.system.cluster import scale_cluster
 
 
 class Ring(labs.Lab):

@@ -9,7 +9,7 @@
 #include "lib/cib/schemas.h"
 #include "lib/xml/write.h"
 #include "lib/xml/xpath.h"
-#include "tests/properties/cluster_generator.h"
+#include "tests/policy/properties/cluster_generator.h"
 
 namespace systole::cib {
 namespace {

@@ -18,7 +18,7 @@ inline constexpr Seconds kWindowMargin{10};
 ///
 /// A standby may take over only while its takeover window is open. The window exists only in this
 /// object, so a reboot ends it. doc/internals/mirror.md has the argument; change
-/// tests/models/mirror.pml before you change this class.
+/// tests/simulation/models/mirror.pml before you change this class.
 class WindowRule {
  public:
   /// `run_id` must differ from that of each earlier watcher.

@@ -11,7 +11,7 @@ enum class GuardQuestion : std::uint8_t { kNone, kWriteAlone, kOverride };
 
 /// The rule beside a witness: a copy is used without a current peer only when it is the only one
 /// that the witness lists. This is rule 4 in doc/internals/witness.md; change
-/// tests/models/witness_mirror.pml before you change this class.
+/// tests/simulation/models/witness_mirror.pml before you change this class.
 class WitnessRule {
  public:
   /// `wants_to_write`: the copy is primary or about to be promoted, and its disk works.

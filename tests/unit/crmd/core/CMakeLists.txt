@@ -79,7 +79,7 @@ systole_test(crmd_interlock_test
   DEPS crmd_core lib_cib_model policy_core
 )
 
-# tests/mutants runs these cases again with their fixes turned off.
+# tests/simulation/mutants runs these cases again with their fixes turned off.
 systole_test(crmd_earlier_fixes_test
   SOURCES interlock/earlier_fixes_test.cc
   DEPS crmd_core lib_cib_model policy_core

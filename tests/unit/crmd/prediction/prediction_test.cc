@@ -183,7 +183,7 @@ TEST(Prediction, Settles_InEveryScenario) {
   const char* other = std::getenv("PREDICTION_INPUTS");
   int tried = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(
-           other != nullptr ? other : SYSTOLE_SOURCE_DIR "/tests/scenarios")) {
+           other != nullptr ? other : SYSTOLE_SOURCE_DIR "/tests/policy/scenarios")) {
     if (entry.path().extension() != ".xml") continue;
     std::ifstream file(entry.path());
     const auto document =

@@ -9,7 +9,7 @@
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/xml/document.h"
 #include "tests/bench/generated_cluster.h"
-#include "tests/properties/cluster_generator.h"
+#include "tests/policy/properties/cluster_generator.h"
 #include "tests/unit/seeds.h"
 
 namespace systole::crmd::what_if {

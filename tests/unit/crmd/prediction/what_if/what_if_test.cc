@@ -261,7 +261,7 @@ TEST(WhatIf, GivesTheSameReportWithALeanSnapshot_InEveryScenario) {
   const char* other = std::getenv("PREDICTION_INPUTS");
   int analyzed = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(
-           other != nullptr ? other : SYSTOLE_SOURCE_DIR "/tests/scenarios")) {
+           other != nullptr ? other : SYSTOLE_SOURCE_DIR "/tests/policy/scenarios")) {
     if (entry.path().extension() != ".xml") continue;
     std::ifstream file(entry.path());
     const auto document =

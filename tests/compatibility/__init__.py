@@ -1,0 +1,1 @@
+"""Comparisons with Pacemaker, with its clients, and with the managers whose configurations Systole imports."""

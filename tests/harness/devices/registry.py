@@ -1,0 +1,49 @@
+"""The devices by name, and how to start one in a rack."""
+
+import concurrent.futures
+import contextlib
+import ctypes
+from collections.abc import Iterator
+
+from tests.harness import rack
+from tests.harness.devices.device import Device
+from tests.harness.devices.libvirt import Libvirt
+from tests.harness.devices.power import Power, RackPower
+from tests.harness.devices.proxmox import Proxmox
+from tests.harness.devices.redfish import Redfish
+from tests.harness.devices.switch import Switch
+from tests.harness.devices.vcenter import Vcenter
+
+DEVICES: dict[str, type[Device]] = {kind.name: kind for kind in (Redfish, Proxmox, Vcenter, Libvirt, Switch)}
+# The nodes need these in addition to rack.SYSTEM_PACKAGES.
+PACKAGES = "fence-agents telnet"
+CLONE_NEWNET = 0x40000000
+
+
+def set_reachable(site: rack.Rack, address: str, is_reachable: bool) -> None:
+    """Gives the hub a device's address, or takes it away. Packets to an address that is away get no answer."""
+    site.hub.run(f"ip address replace {address}/32 dev switch" if is_reachable else f"ip address flush dev switch to {address}")
+
+
+def enter_hub_network(site: rack.Rack) -> None:
+    """Moves the calling thread to the hub's network namespace."""
+    with open(f"/proc/{site.hub.init}/ns/net", "rb") as namespace:
+        if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), "cannot enter the network namespace of the hub")
+
+
+@contextlib.contextmanager
+def started(name: str, site: rack.Rack, power: Power | None = None) -> Iterator[Device]:
+    """Serves a device on the hub, from threads of this process. All nodes must be running.
+
+    The devices have the addresses of the manual's examples, so a rack can have only one of the three hypervisors at a time."""
+    device = DEVICES[name](power or RackPower(site))
+    with contextlib.ExitStack() as stack:
+        for address in device.addresses():
+            set_reachable(site, address, True)
+            stack.callback(set_reachable, site, address, False)
+        device.equip(site)
+        with concurrent.futures.ThreadPoolExecutor(1) as thread:
+            thread.submit(enter_hub_network, site).result()
+            thread.submit(stack.enter_context, device.serving()).result()
+        yield device

@@ -1,0 +1,1 @@
+"""The back end for a stock Debian in QEMU."""

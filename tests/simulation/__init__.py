@@ -1,0 +1,1 @@
+"""The simulator is C++. The Python packages here run the models and the planted bugs."""

@@ -1,0 +1,1 @@
+"""Tests of the installed product on real Corosync. Each folder has its own runner."""

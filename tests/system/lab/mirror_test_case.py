@@ -1,0 +1,51 @@
+"""The base class of the tests on a mirrored PostgreSQL."""
+
+import unittest
+
+from tests.harness import examples
+from tests.harness import lab as labs
+from tests.harness.uml.mirror_clients import Clients
+from tests.harness.uml.mirror_site import SECONDS, Site
+
+
+class MirrorTest(unittest.TestCase):
+    """Each class has new machines. After each test, the cluster must become healthy by itself and have every commit."""
+
+    site: Site
+
+    @classmethod
+    def setUpClass(cls):
+        cls.site = cls.enterClassContext(Site.of_this_run())
+        cls.site.set_up("--tolerate 6s")
+
+    def setUp(self):
+        self.primary, self.standby = self.site.roles()
+        self.earlier_fencings = len(self.site.fencings())
+        self.clients = self.enterContext(Clients(self.site))
+        self.clients.wait_for_commits()
+
+    def assert_whole(self, fenced=()):
+        """`fenced` are the nodes that the test may have got fenced."""
+        self.clients.wait_for_commits()
+        self.site.wait_until_ready()
+        self.assertEqual(self.clients.lost(), set())
+        self.assertLessEqual(set(self.site.fencings()[self.earlier_fencings:]), {node.name for node in fenced})
+
+    def systole(self, node, arguments, *texts, code=0):
+        """Runs a command, checks its exit status and output, and returns the output."""
+        done = node.run(f"systole {arguments}", timeout=SECONDS, check=False)
+        print(f"{node.name}# systole {arguments}\n{done.stdout}", flush=True)
+        self.assertEqual(done.returncode, code, f"{arguments}\n{done.stdout}")
+        for text in texts:
+            self.assertIn(text, done.stdout)
+        return done.stdout
+
+    def compare(self, example, output):
+        """The manual calls the first primary node1."""
+        examples.compare(example, output, names={self.primary.name: "node1", self.standby.name: "node2"}, varies=[r"\d+ %"])
+
+    def wait_for_problem(self, node, kind):
+        """Returns the problem as that node's status has it."""
+        def find():
+            return next((each for each in node.status().get("problems", []) if each["kind"] == kind), None)
+        return labs.wait_until(find, SECONDS, lambda: f"the status shows {kind}: {node.ask('systole status')}", 3)
