@@ -15,7 +15,8 @@ from collections.abc import Callable
 from tests.bench import comparison
 from tests.harness import lab as labs
 from tests.harness.recipe import ADDRESS
-from tests.harness.uml.service_machines import SECONDS, Machines, SqlClient
+from tests.harness.site import SECONDS
+from tests.harness.uml.service_machines import ServiceLab, SqlClient
 
 LIMIT = 0.5
 RATE_SECONDS = 10
@@ -43,7 +44,7 @@ psql -c "CREATE USER shop PASSWORD 'secret'" -c 'CREATE DATABASE shop OWNER shop
 Figures = tuple[list[float], float]
 
 
-def measure(lab: Machines, hosts: str, runs: int, ready_primary: Callable[[], labs.Node | None]) -> Figures:
+def measure(lab: ServiceLab, hosts: str, runs: int, ready_primary: Callable[[], labs.Node | None]) -> Figures:
     """`ready_primary` returns the primary once the standby could take over."""
     labs.wait_until(ready_primary, SECONDS, "a standby is ready", 2)
     client = SqlClient(lab, hosts, pause=0)
@@ -75,7 +76,7 @@ def measure(lab: Machines, hosts: str, runs: int, ready_primary: Callable[[], la
 def with_systole(stage: pathlib.Path, runs: int) -> Figures:
     """The fencing only switches a node off, so that its boot does not take a processor from the takeover."""
     os.environ["LAB_STAGE"] = str(stage.resolve())
-    with Machines() as lab:
+    with ServiceLab.of_this_run() as lab:
         lab.boot(with_server=False)
         lab.follow("README.md")
         lab.follow("postgresql.md")
@@ -84,7 +85,7 @@ def with_systole(stage: pathlib.Path, runs: int) -> Figures:
         def ready_primary() -> labs.Node | None:
             if lab.nodes[0].run("systole status", check=False).returncode != 0:
                 return None
-            return next((node for node in lab.nodes if f" {ADDRESS}/" in node.run("ip address", check=False).stdout), None)
+            return next(iter(lab.nodes_with(ADDRESS)), None)
         return measure(lab, ADDRESS, runs, ready_primary)
 
 
@@ -96,9 +97,7 @@ def start_patroni(lab: labs.Lab, etcd: str) -> Callable[[], labs.Node | None]:
                  " systemctl enable --now patroni; sync", settings)
 
     def has_role(node: labs.Node, role: str) -> bool:
-        asked = labs.run("ip", "netns", "exec", lab.switch, "curl", "-sf", "-m", 2, f"http://{node.address}:8008/{role}",
-                         check=False)
-        return bool(asked.returncode == 0)
+        return lab.hub.succeeds("curl", "-sf", "-m", 2, f"http://{node.address}:8008/{role}")
 
     def ready_primary() -> labs.Node | None:
         if not any(has_role(node, "synchronous") for node in lab.nodes):
@@ -110,7 +109,7 @@ def start_patroni(lab: labs.Lab, etcd: str) -> Callable[[], labs.Node | None]:
 
 def with_patroni(runs: int) -> Figures:
     """The nodes run no cluster manager."""
-    with Machines() as lab:
+    with ServiceLab.of_this_run() as lab:
         lab.boot()
         etcd = lab.servers[0]
         etcd.run(f"systemd-run etcd --data-dir /var/lib/etcd/lab --listen-client-urls http://0.0.0.0:2379"

@@ -11,9 +11,9 @@ import subprocess
 import time
 
 from tests.harness import lab as labs
+from tests.harness.site import enter_network
 
 LIBC = ctypes.CDLL(None, use_errno=True)
-CLONE_NEWNET = 0x40000000
 IN_OPEN = 0x20
 RTMGRP_IPV4_IFADDR = 0x10
 RTM_NEWADDR = 20
@@ -32,8 +32,7 @@ def checked(result, what):
 def socket_in(netns, family, protocol):
     """Returns a raw socket of a lab's network namespace. A thread of its own enters the namespace to open it."""
     def open_socket():
-        with open(f"/run/netns/{netns}", "rb") as namespace:
-            checked(LIBC.setns(namespace.fileno(), CLONE_NEWNET), f"setns {netns}")
+        enter_network(f"/run/netns/{netns}")
         return socket.socket(family, socket.SOCK_RAW, protocol)
     with concurrent.futures.ThreadPoolExecutor(1) as thread:
         return thread.submit(open_socket).result()

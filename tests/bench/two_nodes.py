@@ -12,6 +12,7 @@ from tests.bench import comparison, failover_lab
 from tests.bench import failover_probes as probes
 from tests.bench.comparison import SYSTOLE
 from tests.bench.failover_lab import PACEMAKER
+from tests.faults.managers import KEEPALIVED_CONF
 from tests.harness import lab as labs
 from tests.system.cluster import demo
 from tests.system.cluster.watched import primitive
@@ -19,16 +20,6 @@ from tests.system.generated.keepalived.sides import KEEPALIVED
 
 LIMIT = 1.1
 DEFAULT_TOKEN = 3000
-# The priority of the node that takes over is keepalived's default.
-KEEPALIVED_CONF = """vrrp_instance web {{
-    interface eth0
-    virtual_router_id 1
-    priority {priority}
-    virtual_ipaddress {{
-        {address}/24
-    }}
-}}
-"""
 
 
 class CreatedLab(labs.Lab):

@@ -19,9 +19,9 @@ from tests.faults import rows
 from tests.faults.mirror import faults, power_log, runner
 from tests.faults.runner import LOGS, SITE_ERRORS
 from tests.harness import lab as labs
-from tests.harness.uml import mirror_network, mirror_site, systemd_machines
-from tests.harness.uml.mirror_machines import Machine
-from tests.harness.uml.mirror_site import DB, SECONDS, Site
+from tests.harness.uml import mirror_network, mirror_site
+from tests.harness.uml.mirror_machines import MirrorNode
+from tests.harness.uml.mirror_site import DB, SECONDS, MirrorSite
 from tests.harness.uml.service_machines import SqlClient
 
 LIMIT = 2 / 3
@@ -31,21 +31,21 @@ FAULTS = {"hang": faults.hang, "pulled-plug": rows.PLUG, "serving-cable": rows.C
 PHASE_SECONDS = 10
 
 
-def set_up(site: Site, product: str, tolerate: str) -> tuple[str, Callable[[], Machine | None]]:
+def set_up(site: MirrorSite, product: str, tolerate: str) -> tuple[str, Callable[[], MirrorNode | None]]:
     """Returns the client's hosts, and a function that returns the primary once the standby could take over."""
     if product == SYSTOLE:
         site.add_witness()
         site.set_up(f"--tolerate {tolerate}")
         return DB.address, lambda: site.roles()[0] if runner.clean_up(site) else None
     site.witness.create()
-    systemd_machines.boot(site.nodes)
-    return ",".join(node.address for node in site.nodes), database.start_patroni(site.lab, site.witness.address)
+    site.boot()
+    return ",".join(node.address for node in site.nodes), database.start_patroni(site, site.witness.address)
 
 
-def outage(site: Site, hosts: str, fault: str, primary: Machine) -> float:
+def outage(site: MirrorSite, hosts: str, fault: str, primary: MirrorNode) -> float:
     """Causes the fault, and ends it when the client commits again."""
     with contextlib.ExitStack() as stack:
-        client = SqlClient(site.lab, hosts, netns=mirror_network.side_of(primary.peer))
+        client = SqlClient(site, hosts, host=mirror_network.side_of(primary.peer))
         stack.callback(client.stop)
         client.wait_for_commits()
         time.sleep(random.uniform(0, PHASE_SECONDS))
@@ -62,7 +62,8 @@ def measure(args: argparse.Namespace, product: str) -> dict[str, list[float]]:
     made = mirror_site.make_image(args.work, None if args.stage else args.packages)
     (args.work / LOGS).mkdir(exist_ok=True)
     outages: dict[str, list[float]] = {fault: [] for fault in args.faults}
-    with Site.create(f"bench-{os.getpid()}", made, args.stage) as site, runner.logging(site, args.work, f"outages-of-{product}"):
+    with (MirrorSite.of_image(f"bench-{os.getpid()}", made, args.stage) as site,
+          runner.logging(site, args.work, f"outages-of-{product}")):
         hosts, ready_primary = set_up(site, product, args.tolerate)
         with power_log.recording(site):
             for fault in args.faults * args.runs:

@@ -9,7 +9,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 
 INTERVAL_SECONDS = 0.1
 # Less than the second after which TCP repeats a lost SYN, so that a request during an outage fails.
@@ -37,7 +37,7 @@ async def fetch_page(address: str) -> str:
 
 
 @contextlib.contextmanager
-def requesting(site: Site) -> Iterator[list[Sample]]:
+def requesting(site: ServerSite) -> Iterator[list[Sample]]:
     """Yields a list that grows as the requests end. A request does not wait for the previous one."""
     samples: list[Sample] = []
     done = threading.Event()

@@ -14,7 +14,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterator
 
 from tests.faults.client import INTERVAL_SECONDS
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 from tests.harness import lab as labs
 
 SENDING, WAITING, IDLE = "sending", "waiting", "idle"
@@ -35,7 +35,7 @@ class Log:
     answers: list[tuple[float, str]] = dataclasses.field(default_factory=list)  # to the sending client, with the node
 
 
-async def keep_connected(site: Site, log: Log, name: str, converse: Conversation) -> None:
+async def keep_connected(site: ServerSite, log: Log, name: str, converse: Conversation) -> None:
     """Connects again whenever the connection breaks."""
     while True:
         with contextlib.suppress(OSError, asyncio.IncompleteReadError):
@@ -49,7 +49,7 @@ async def keep_connected(site: Site, log: Log, name: str, converse: Conversation
         await asyncio.sleep(INTERVAL_SECONDS)
 
 
-async def send_and_wait(site: Site, log: Log, done: threading.Event) -> None:
+async def send_and_wait(site: ServerSite, log: Log, done: threading.Event) -> None:
     """Runs the sending and the waiting client."""
     async def send(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         while True:
@@ -72,7 +72,7 @@ async def send_and_wait(site: Site, log: Log, done: threading.Event) -> None:
             each.cancel()
 
 
-def stay_idle(site: Site, log: Log, done: threading.Event, count: int) -> None:
+def stay_idle(site: ServerSite, log: Log, done: threading.Event, count: int) -> None:
     """Opens so many connections, and notes when the last one breaks. A task of asyncio for each would delay that note."""
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
@@ -93,7 +93,7 @@ def stay_idle(site: Site, log: Log, done: threading.Event, count: int) -> None:
 
 
 @contextlib.contextmanager
-def holding(site: Site, idle: int) -> Iterator[Log]:
+def holding(site: ServerSite, idle: int) -> Iterator[Log]:
     """Yields when the two clients and so many idle ones have been connected for a while. The end breaks all connections."""
     log, done = Log(), threading.Event()
     with concurrent.futures.ThreadPoolExecutor(2) as threads:

@@ -8,18 +8,28 @@ import re
 import subprocess
 from collections.abc import Callable
 
-from tests.bench import two_nodes
 from tests.faults import layout as layouts
 from tests.faults.rows import USUAL_TOLERANCE
 from tests.faults.server import Server, State
-from tests.faults.site import GATEWAY, PASSWORD_FILE, Site
+from tests.faults.site import GATEWAY, PASSWORD_FILE, ServerSite
 from tests.harness import lab as labs
 from tests.harness import rack
 from tests.harness.devices import ipmi, witness
-from tests.system.package import first_cluster, founding
-from tests.system.package.cluster_commands import FORCED
+from tests.harness.site import YES
 
+TUTORIAL = labs.SOURCE / "doc/admin/ipmi-cluster.md"
 WAIT = "crm_resource --wait --timeout 120s"
+
+# The priority of the node that takes over is keepalived's default.
+KEEPALIVED_CONF = """vrrp_instance web {{
+    interface eth0
+    virtual_router_id 1
+    priority {priority}
+    virtual_ipaddress {{
+        {address}/24
+    }}
+}}
+"""
 
 # The delay protects the serving node for longer than the slowest power-off takes.
 PACEMAKER_CONFIGURATION = """<configuration>
@@ -54,28 +64,28 @@ PACEMAKER_FIRST_CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoc
 
 def tutorial_command(beginning: str) -> str:
     """The first command of the tutorial that begins with these words."""
-    found = re.search(rf"(?<=^\$ ){beginning} .*", first_cluster.PAGE.read_text(), re.M)
+    found = re.search(rf"(?<=^\$ ){beginning} .*", TUTORIAL.read_text(), re.M)
     if not found:
-        raise labs.LabError(f"{first_cluster.PAGE} has no command '{beginning}'")
+        raise labs.LabError(f"{TUTORIAL} has no command '{beginning}'")
     return found[0]
 
 
-def for_all_nodes(site: Site, beginning: str, network: str) -> str:
+def for_all_nodes(site: ServerSite, beginning: str, network: str) -> str:
     """A command of the tutorial, with the addresses of any further nodes in this network."""
     return tutorial_command(beginning) + "".join(f" node{node.number}={network}.1{node.number}" for node in site.nodes[2:])
 
 
-def create_command(site: Site, tolerance: float) -> str:
+def create_command(site: ServerSite, tolerance: float) -> str:
     """It names the tolerance, because the default depends on whether the host is a virtual machine."""
     return f"{for_all_nodes(site, 'systole cluster create', rack.NETWORK)} --tolerate {tolerance * 1000:.0f}ms"
 
 
-def all_online(site: Site) -> str:
+def all_online(site: ServerSite) -> str:
     """The pattern of crm_mon's line."""
     return rf"Online: \[ {' '.join(server.name for server in site.servers)} \]"
 
 
-def coordinator(site: Site) -> str:
+def coordinator(site: ServerSite) -> str:
     """The name of the DC."""
     return site.nodes[0].output("crmadmin --dc_lookup --quiet").split()[-1]
 
@@ -88,19 +98,19 @@ class Manager(abc.ABC):
     unit = "pacemaker"
 
     @abc.abstractmethod
-    def set_up(self, site: Site) -> None:
+    def set_up(self, site: ServerSite) -> None:
         """Configures new machines."""
 
     @abc.abstractmethod
-    def repair(self, site: Site, serving: Server) -> None:
+    def repair(self, site: ServerSite, serving: Server) -> None:
         """Clears all failures and moves the service to a node. The unit runs on all nodes."""
 
-    def membership(self, site: Site) -> str:
+    def membership(self, site: ServerSite) -> str:
         """A text that changes when a node leaves or joins. It is empty if the product has no members."""
         return "".join(server.machine.run("corosync-cmapctl runtime.members", check=False).stdout
                        for server in site.servers if server.state is State.RUNNING)
 
-    def health_readers(self, _site: Site) -> dict[str, Callable[[], str | None]]:
+    def health_readers(self, _site: ServerSite) -> dict[str, Callable[[], str | None]]:
         """A function for each node that asks for the cluster's health. It is empty if the product has no such verdict."""
         return {}
 
@@ -116,18 +126,18 @@ def health_on(server: Server) -> str | None:
         return None
 
 
-def clear_failures(site: Site) -> None:
+def clear_failures(site: ServerSite) -> None:
     """Waits for all nodes of a Corosync cluster, and makes it forget the previous day."""
     if site.layout:  # Such a site is new.
         labs.wait_until(site.holders, 60, "a node has the address", 0.3)
         site.nodes[0].run(WAIT)
         return
     for node in site.nodes:
-        founding.expect_status(node, all_online(site), "partition with quorum")
+        rack.expect_status(node, all_online(site), "partition with quorum")
     site.nodes[0].run(f"crm_resource --cleanup && stonith_admin --cleanup --history '*' && {WAIT}")
 
 
-def wait_for_guards(site: Site) -> None:
+def wait_for_guards(site: ServerSite) -> None:
     """Waits until either node could go on alone with the witness, if there is one. A fenced node may reset itself first."""
     def reports() -> list[str]:
         return [node.run(witness.REPORT, check=False).stdout for node in site.nodes]
@@ -146,7 +156,7 @@ class Systole(Manager):
     name = "systole"
 
     @staticmethod
-    def service_command(site: Site) -> str:
+    def service_command(site: ServerSite) -> str:
         """The command that adds the service."""
         if not site.layout:
             return tutorial_command("systole service add")
@@ -156,7 +166,7 @@ class Systole(Manager):
             f"--needs {GATEWAY}" if site.layout.needs_gateway else "",
             f"--check http://{site.address}/" if site.layout.has_check else ""])
 
-    def set_up(self, site: Site) -> None:
+    def set_up(self, site: ServerSite) -> None:
         first = site.nodes[0]
         first.run(create_command(site, self.tolerance))
         if site.witness:
@@ -169,20 +179,20 @@ class Systole(Manager):
             known = "lanplus=1 cipher=3" if site.layout or site.witness else ""
             first.run(f"{for_all_nodes(site, 'systole fence add', rack.MANAGEMENT)} {known}"
                       f" --password-file {PASSWORD_FILE} --yes")
-        add = f"{self.service_command(site)} {FORCED}{' --stateless' if self.is_stateless else ''}"
+        add = f"{self.service_command(site)} {YES}{' --stateless' if self.is_stateless else ''}"
         if site.witness and site.layout and not site.layout.has_unit:
             # --yes does not confirm that the witness covers an unknown agent.
-            add += f" --force && systole set web-daemon writes-only-to-mirror=true {FORCED}"
+            add += f" --force && systole set web-daemon writes-only-to-mirror=true {YES}"
         first.run(add)
 
-    def repair(self, site: Site, serving: Server) -> None:
+    def repair(self, site: ServerSite, serving: Server) -> None:
         wait_for_guards(site)
         clear_failures(site)
         if site.holders() != (serving.name,):
-            serving.machine.run(f"systole move web {serving.name} {FORCED}")
+            serving.machine.run(f"systole move web {serving.name} {YES}")
             wait_for_guards(site)
 
-    def health_readers(self, site: Site) -> dict[str, Callable[[], str | None]]:
+    def health_readers(self, site: ServerSite) -> dict[str, Callable[[], str | None]]:
         return {server.name: functools.partial(health_on, server) for server in site.servers}
 
 
@@ -204,7 +214,7 @@ class Pacemaker(Manager):
         return (f'<primitive id="{name}" class="stonith" type="fence_ipmilan">'
                 f'<instance_attributes id="{name}-values">{pairs}</instance_attributes></primitive>')
 
-    def configuration(self, site: Site) -> str:
+    def configuration(self, site: ServerSite) -> str:
         """The XML of the fence devices and the service."""
         layout = site.layout
         if layout and not layout.has_unit:
@@ -215,7 +225,7 @@ class Pacemaker(Manager):
         return PACEMAKER_CONFIGURATION.format(devices="".join(map(self.device, site.servers)), address=site.address,
                                               daemon=daemon, ping=ping, constraints=rule)
 
-    def set_up(self, site: Site) -> None:
+    def set_up(self, site: ServerSite) -> None:
         site.hub.run(f"{create_command(site, self.tolerance)} --dry-run >/root/corosync.conf")
         for node in site.nodes:
             if not site.layout:  # Debian's packages have started a cluster of one node.
@@ -230,7 +240,7 @@ class Pacemaker(Manager):
         site.nodes[0].run("crm_attribute --name dc-deadtime --delete &&"
                           f" cibadmin --modify --allow-create --scope configuration --xml-text '{self.configuration(site)}'")
 
-    def repair(self, site: Site, serving: Server) -> None:
+    def repair(self, site: ServerSite, serving: Server) -> None:
         clear_failures(site)
         if site.holders() != (serving.name,):
             serving.machine.run(f"crm_resource --resource web --move --node {serving.name} && {WAIT}"
@@ -242,15 +252,15 @@ class Keepalived(Manager):
 
     name = packages = unit = "keepalived"
 
-    def membership(self, site: Site) -> str:
+    def membership(self, site: ServerSite) -> str:
         return ""
 
-    def set_up(self, site: Site) -> None:
+    def set_up(self, site: ServerSite) -> None:
         for node in site.nodes:
             node.root.file("/etc/keepalived/keepalived.conf").write_text(
-                two_nodes.KEEPALIVED_CONF.format(priority=100, address=site.address))
+                KEEPALIVED_CONF.format(priority=100, address=site.address))
 
-    def repair(self, site: Site, serving: Server) -> None:
+    def repair(self, site: ServerSite, serving: Server) -> None:
         other = next(server for server in site.servers if server is not serving)
         other.machine.run("systemctl stop keepalived")
         labs.wait_until(lambda: site.holders() == (serving.name,), 60, f"{serving.name} has the address")

@@ -11,7 +11,7 @@ from tests.faults.mirror import faults as mirror
 from tests.faults.mirror import witness_faults
 from tests.faults.site import IPMI, WITH_WITNESS, WITNESS
 from tests.harness.uml import mirror_disks, mirror_network
-from tests.harness.uml.mirror_machines import Machine
+from tests.harness.uml.mirror_machines import MirrorNode
 
 Range = tuple[float, float]
 
@@ -188,7 +188,7 @@ def ordinary_mirrored(name: str, fault: mirror.Fault, **more) -> dict[str, Row]:
                            stagger=row.stagger, **more)}
 
 
-PLUG, CABLE, PAUSE = map(mirror.of_node, (mirror_network.pulled_plug, mirror_network.no_carrier, Machine.paused))
+PLUG, CABLE, PAUSE = map(mirror.of_node, (mirror_network.pulled_plug, mirror_network.no_carrier, MirrorNode.paused))
 STALL, ERRORS = map(mirror.of_node, (mirror_disks.stalled, mirror_disks.failing))
 MIRROR = {f"mirror-{name}": row for name, row in {
     **ordinary_mirrored("power-off", mirror.power_off),

@@ -1,6 +1,7 @@
 """Spreads days over several sites, each in a process of its own."""
 
 import contextlib
+import ctypes
 import dataclasses
 import math
 import multiprocessing.pool
@@ -12,7 +13,6 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 
-from tests.bench import failover_probes as probes
 from tests.faults import layout as layouts
 from tests.faults import outcome, report, trial
 from tests.faults import results as saved
@@ -42,14 +42,14 @@ class Batch:  # pylint: disable=too-many-instance-attributes  # It carries the i
     results: list[saved.Result] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
 
-    def write_log(self, site: sites.Site, name: str, text: str, since: float) -> pathlib.Path:
+    def write_log(self, site: sites.ServerSite, name: str, text: str, since: float) -> pathlib.Path:
         """Saves a text and the journals of all nodes, from a time of the wall clock on."""
         command = f"journalctl --directory /var/log/journal --output short-monotonic --since @{since:.0f}"
         path = self.work / LOGS / f"{self.manager.name}-{name}.log"
         path.write_text("\n\n".join([text, *(node.root.run(command, check=False).stdout for node in site.nodes)]))
         return path
 
-    def set_up(self, site: sites.Site) -> None:
+    def set_up(self, site: sites.ServerSite) -> None:
         """Configures the product, and saves the journals if that fails."""
         try:
             if idle := self.days[0].idle_connections:
@@ -62,7 +62,7 @@ class Batch:  # pylint: disable=too-many-instance-attributes  # It carries the i
             log = self.write_log(site, f"{self.days[len(self.results)].label}-error", str(error), 0)
             raise labs.LabError(f"the set-up failed, see {log}: {error}") from error
 
-    def use_site(self, site: sites.Site) -> None:
+    def use_site(self, site: sites.ServerSite) -> None:
         """Runs the remaining days, until the site cannot be repaired."""
         for day in self.days[len(self.results):]:
             since = time.time()
@@ -102,7 +102,8 @@ class Batch:  # pylint: disable=too-many-instance-attributes  # It carries the i
 def prepare_worker() -> None:
     """Separates a worker from the others."""
     # Otherwise each machine would copy the mounts of all sites at each boot.
-    probes.checked(probes.LIBC.unshare(CLONE_NEWNS), "unshare of the mounts")
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
+        raise OSError(ctypes.get_errno(), "cannot create a mount namespace")
     # The kernel shares the processors among sessions, so the client does not wait for the set-up of another site. Ctrl-C then
     # reaches the worker only as the pool's SIGTERM; a second signal would interrupt the removal of its machines.
     os.setsid()

@@ -8,7 +8,6 @@ import tempfile
 import threading
 from collections.abc import Iterator, Sequence
 
-from tests.bench import failover_probes as probes
 from tests.faults import layout as layouts
 from tests.faults.server import SERVICE_NETWORK, Change, Server, State
 from tests.harness import lab as labs
@@ -18,7 +17,6 @@ from tests.harness import systemd_machine as machines
 from tests.harness.devices import ipmi, registry
 from tests.harness.devices.device import PASSWORD_FILE, Device
 from tests.harness.devices.power import RackPower
-from tests.system.package import founding
 
 GATEWAY = f"{SERVICE_NETWORK}.1"
 PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool iputils-ping nginx openipmi procps telnet"
@@ -33,7 +31,7 @@ MOST_PROCESSOR_SECONDS = 60
 Layers = list[pathlib.Path]
 
 
-class Site(rack.Rack):  # pylint: disable=too-many-instance-attributes  # Each is a part of the site.
+class ServerSite(rack.Rack):  # pylint: disable=too-many-instance-attributes  # Each is a part of the site.
     """A rack whose power switch answers at once and acts later, as that of a real server does."""
 
     def __init__(self, members: list[machines.Machine], layout: layouts.Layout | None, device: str = IPMI) -> None:
@@ -58,11 +56,6 @@ class Site(rack.Rack):  # pylint: disable=too-many-instance-attributes  # Each i
     def witness_address(self) -> str:
         """It is on the client's network."""
         return f"{SERVICE_NETWORK if self.layout else rack.NETWORK}.1{self.witness.machine.number}"
-
-    def enter_hub_network(self) -> None:
-        """Moves the calling thread to the client's side, for good."""
-        with open(f"/proc/{self.hub.init}/ns/net", "rb") as namespace:
-            probes.checked(probes.LIBC.setns(namespace.fileno(), probes.CLONE_NEWNET), "setns of the hub")
 
     def all_servers(self) -> dict[str, Server]:
         """The nodes and any witness, by the names that a day has for its victims."""
@@ -166,7 +159,7 @@ def install_witness(work: pathlib.Path) -> Layers:
 
 @contextlib.contextmanager
 def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout: layouts.Layout | None = None,
-             device: str = IPMI) -> Iterator[Site]:
+             device: str = IPMI) -> Iterator[ServerSite]:
     """Boots the machines. A process can have one site at a time, because the control groups are named after it."""
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="site-", dir=work)))
@@ -188,7 +181,7 @@ def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout
             if layout and name not in others:
                 layouts.equip(copy, layout)
         copies[-1].run("systemctl mask corosync pacemaker nginx")
-        site = Site(stack.enter_context(founding.booted(copies)), layout, device)
+        site = ServerSite(stack.enter_context(rack.booted(copies)), layout, device)
         stack.enter_context(site.running())
         stack.enter_context(site.power_switch(folder / "power/socket"))
         if site.has_ipmi:

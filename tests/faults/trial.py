@@ -11,7 +11,7 @@ from tests.faults import client, connections, health, outcome
 from tests.faults.managers import Manager, coordinator
 from tests.faults.rows import Day
 from tests.faults.server import State
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 from tests.harness import lab as labs
 from tests.harness import systemd_machine as machines
 
@@ -25,7 +25,7 @@ NEW_LINK_SECONDS = 20
 RESET_SECONDS = 10
 
 
-def prepare(site: Site, manager: Manager, day: Day) -> Day:
+def prepare(site: ServerSite, manager: Manager, day: Day) -> Day:
     """Does what a person would do after the previous day, and arranges the site. Returns the day with the nodes' real roles."""
     def is_up() -> bool:
         for server in site.servers:
@@ -66,7 +66,7 @@ def end_faults(day: Day, faults: Mapping[str, contextlib.ExitStack]) -> None:
     at_once(end, day.recovering)
 
 
-def wait_for_end(site: Site, day: Day, samples: Sequence[client.Sample]) -> None:
+def wait_for_end(site: ServerSite, day: Day, samples: Sequence[client.Sample]) -> None:
     """Returns when the site has come to rest with the client served or with both nodes off, or when the time is up."""
     began = time.monotonic()
     time.sleep(day.row.watch)
@@ -86,7 +86,7 @@ def wait_for_resets(day: Day, samples: Sequence[client.Sample], log: connections
         time.sleep(0.5)
 
 
-def stopped_managers(site: Site, manager: Manager) -> list[str]:
+def stopped_managers(site: ServerSite, manager: Manager) -> list[str]:
     """The running nodes on which the product's unit is neither active nor waiting to start."""
     command = f"systemctl show --value --property ActiveState,Job {manager.unit}"
     return [server.name for server in site.servers if server.state is State.RUNNING
@@ -105,7 +105,7 @@ def is_outage(samples: Sequence[client.Sample]) -> bool:
     return bool(samples) and samples[-1].served_by is None
 
 
-def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
+def observe(site: ServerSite, manager: Manager, day: Day) -> outcome.Observations:
     """Causes the fault on a prepared site. Its cause is gone when this returns."""
     servers = site.all_servers()
     readers = manager.health_readers(site)

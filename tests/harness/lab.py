@@ -3,10 +3,9 @@
 A `Lab` is a switch (a network namespace with a bridge) and nodes. A node is a process tree in its own
 network, mount, UTS, IPC and PID namespaces: its own /run, /dev/shm, /etc/corosync, /var/lib state and
 user database, and this project's programs laid over /usr. Nothing outside of the namespaces and of the
-lab's own directory changes. Needs root; asserts nothing about time.
+lab's own directory changes. Needs root; asserts nothing about time. With LAB_KEEP=1, a lab outlives its `with`.
 """
 
-import abc
 import fcntl
 import hashlib
 import json
@@ -17,9 +16,10 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
+from typing import Any
 
 from tests.harness import processes
+from tests.harness.site import Computer, LabError, Site, run, wait_until
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parent.parent
@@ -58,73 +58,49 @@ nodelist {{
 """
 
 
-class LabError(Exception):
-    """A step of a lab failed; the message names the step and shows what it printed."""
+class NetworkHost(Computer):
+    """A network namespace of a lab, in which programs of this machine run. It is much cheaper than a node."""
 
+    def __init__(self, lab: "Lab", name: str) -> None:
+        self.lab = lab
+        self.name = name
+        self.netns = f"{lab.name}-{name}"
 
-def run(*command, check=True, timeout=60, **options):
-    """Runs a command of the host and returns its CompletedProcess, its output as text."""
-    done = subprocess.run([str(word) for word in command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          stdin=subprocess.DEVNULL, text=True, errors="replace", timeout=timeout, **options)
-    if check and done.returncode != 0:
-        raise LabError(f"{' '.join(map(str, command))}: exit {done.returncode}\n{done.stdout[-4000:]}")
-    return done
-
-
-def wait_until(condition, seconds, what, interval=0.05):
-    """Polls `condition` until it is true and returns its value; LabError naming `what` after `seconds`.
-
-    `what` is a text, or a function that returns one."""
-    end = time.monotonic() + seconds
-    while True:
-        value = condition()
-        if value:
-            return value
-        if time.monotonic() > end:
-            raise LabError(f"not within {seconds} s: {what() if callable(what) else what}")
-        time.sleep(interval)
-
-
-class Computer(abc.ABC):
-    """What a test can do with each kind of machine: namespaces, namespaces with systemd, and user-mode Linux."""
-
-    name: str
-    command_seconds: float = 60
-
-    @abc.abstractmethod
     def start(self) -> None:
-        """Switches it on, and returns before it has booted."""
+        run("ip", "netns", "add", self.netns)
+        run("ip", "-n", self.netns, "link", "set", "lo", "up")
 
-    @abc.abstractmethod
     def kill(self) -> None:
-        """Cuts its power."""
+        run("ip", "netns", "del", self.netns, check=False)
 
-    @abc.abstractmethod
     def is_on(self) -> bool:
-        """Whether it has power."""
+        return pathlib.Path(f"/run/netns/{self.netns}").exists()
 
-    @abc.abstractmethod
     def command(self, *words: object) -> list[str]:
-        """The host's command line that runs `words` on it."""
+        return ["ip", "netns", "exec", self.netns, *map(str, words)]
 
-    def run(self, *words, check=True, timeout=None, **options):
-        """Runs a command on it; a single word with spaces is given to a shell."""
-        if len(words) == 1 and " " in str(words[0]):
-            words = ("sh", "-c", words[0])
-        return run(*self.command(*words), check=check, timeout=timeout or self.command_seconds, **options)
+    def plug_in(self, port: str, address: str) -> None:
+        """Creates the namespace, and connects its eth0 to a new port of the switch."""
+        self.start()
+        run("ip", "-n", self.lab.switch, "link", "add", port, "up", "master", "br0", "type", "veth", "peer", "name", "eth0",
+            "netns", self.netns)
+        self.run(f"ip address add {address}/24 dev eth0 && ip link set eth0 up")
 
-    def output(self, *words):
-        """What a command prints, without the space around it. The command must succeed."""
-        return self.run(*words).stdout.strip()
+    def start_daemon(self, name: str, *words: object) -> None:
+        """The program runs until stop_daemon(), or until the lab is destroyed. Its log is in the lab's folder."""
+        self.lab.launch(self.command(*words), self.lab.directory / f"{name}.log", self.lab.directory / f"{name}.daemon",
+                        env={"PATH": os.environ["PATH"]})
 
-    def succeeds(self, *words: str) -> bool:
-        """Whether a command exits with 0."""
-        return self.run(*words, check=False).returncode == 0
+    def daemon_pid(self, name: str) -> int | None:
+        """None if the daemon does not run."""
+        file = self.lab.directory / f"{name}.daemon"
+        return processes.pid_of(file.read_text()) if file.exists() else None
 
-    def wait_for_output(self, expected, *words, seconds=30):
-        """Runs a command until it prints this."""
-        wait_until(lambda: self.run(*words, check=False).stdout.strip() == expected, seconds,
-                   f"{' '.join(words)} prints {expected} on {self.name}")
+    def stop_daemon(self, name: str) -> None:
+        """Kills the daemon if it runs."""
+        if pid := self.daemon_pid(name):
+            os.kill(pid, signal.SIGKILL)
+            wait_until(lambda: not self.daemon_pid(name), 10, f"{name} has ended")
 
 
 class Node(Computer):
@@ -213,18 +189,12 @@ class Node(Computer):
         # As long as the one that manuals have users make, the same on all nodes.
         (self.directory / "srv" / "authkey").write_bytes(hashlib.shake_256(self.lab.name.encode()).digest(4096))
         (self.directory / "etc-corosync" / "corosync.conf").write_text(self.lab.corosync_conf())
-        log = open(self.directory / "console.log", "ab")
         environment = {
             "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", "LAB_NODE": self.name,
             "LAB_DIR": str(self.directory), "LAB_HOSTS": self.lab.hosts(), "LAB_POWER": str(self.lab.directory / "power"),
             **self.programs()}
-        child = subprocess.Popen(
-            ["ip", "netns", "exec", self.netns, "unshare", "--mount", "--uts", "--ipc", "--pid", "--fork",
-             "--kill-child", "bash", str(NODE_INIT)],
-            stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, start_new_session=True)
-        log.close()
-        self.lab.children.append(child)
-        self.pid_file.write_text(processes.mark(child.pid))
+        self.lab.launch(["ip", "netns", "exec", self.netns, "unshare", "--mount", "--uts", "--ipc", "--pid", "--fork",
+                         "--kill-child", "bash", NODE_INIT], self.directory / "console.log", self.pid_file, env=environment)
         (self.lab.directory / "power" / f"{self.name}.netns").write_text(self.netns)
         wait_until(lambda: self.init_pid, 5, f"{self.name} has a process 1", 0.01)
 
@@ -287,13 +257,15 @@ class RemoteNode(Node):
         return {**super().programs(), **stage, "LAB_MANAGER": self.lab.remote_manager, "LAB_COROSYNC": "no"}
 
 
-class Lab:
+class Lab(Site[Any]):
     """A switch and `count` nodes, all off until `start`, and so many that are reached by Pacemaker Remote.
 
     A node has this machine's root with the programs of `stage` over it, or one of its own: `root` lists the folders of which
     that consists, the uppermost first. `quorum` is the text of the quorum options in corosync.conf; without `named`, the
     nodelist has only addresses. The remote nodes that `debian_remotes` names run Debian's daemon."""
 
+    hub: NetworkHost
+    bridge = "br0"
     node_class = Node
     remote_numbers = REMOTE_NUMBERS
 
@@ -311,7 +283,8 @@ class Lab:
         self.debian_remotes = list(debian_remotes)
         self.remote_manager = remote_manager
         self.cluster_name = cluster_name or name
-        self.switch = f"{name}-switch"
+        self.hub = NetworkHost(self, "switch")
+        self.switch = self.hub.netns
         self.directory = STATE_ROOT / name
         self.subnet = "10.99.0"
         self.children = []
@@ -341,25 +314,29 @@ class Lab:
         """Makes the switch and the power switch; a lab of the same name that was left over is removed."""
         self.destroy()
         (self.directory / "power").mkdir(parents=True)
-        run("ip", "netns", "add", self.switch)
-        run("ip", "-n", self.switch, "link", "set", "lo", "up")
+        self.hub.start()
         # Otherwise the bridge has the address of a port, and changes it when that node is switched off.
         run("ip", "-n", self.switch, "link", "add", "br0", "address", "02:00:00:00:ff:fe", "type", "bridge", "mcast_snooping", "0")
         run("ip", "-n", self.switch, "addr", "add", f"{self.subnet}.254/24", "dev", "br0")
         run("ip", "-n", self.switch, "link", "set", "br0", "up")
         self.save()
-        log = open(self.directory / "power.log", "ab")
         power = self.directory / "power"
-        switch = subprocess.Popen(
+        self.launch(
             ["nsenter", f"--net=/run/netns/{self.switch}", sys.executable, "-m", "tests.harness.power_switch",
-             "--socket", str(power / "socket"), "--port", str(POWER_PORT), "--nodes-dir", str(power),
+             "--socket", power / "socket", "--port", POWER_PORT, "--nodes-dir", power,
              "--on-command", shlex.join([sys.executable, "-m", "tests.harness.control", "--lab", self.name, "on"])],
             # Python finds both modules through the working directory.
-            cwd=SOURCE, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-        log.close()
-        self.children.append(switch)
-        (self.directory / "power_switch.pid").write_text(processes.mark(switch.pid))
+            self.directory / "power.log", self.directory / "power_switch.pid", cwd=SOURCE)
         wait_until((power / "socket").exists, 10, "the power switch listens")
+
+    def launch(self, command, log, pid_file, **options):
+        """Starts a process in a session of its own, and returns its number. Other processes find it through `pid_file`."""
+        with open(log, "ab") as output:
+            child = subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                     start_new_session=True, **options)
+        self.children.append(child)
+        pid_file.write_text(processes.mark(child.pid))
+        return child.pid
 
     def save(self):
         (self.directory / "lab.json").write_text(json.dumps(
@@ -386,6 +363,8 @@ class Lab:
         """Removes every process, namespace and file of the lab."""
         for node in self.nodes + self.remotes:
             node.kill()
+        for daemon in self.directory.glob("*.daemon"):
+            self.hub.stop_daemon(daemon.stem)
         pid_file = self.directory / "power_switch.pid"
         switch = processes.pid_of(pid_file.read_text()) if pid_file.exists() else None
         if switch is not None:
@@ -396,13 +375,12 @@ class Lab:
             except subprocess.TimeoutExpired:
                 child.kill()
         self.children.clear()
-        if pathlib.Path(f"/run/netns/{self.switch}").exists():
-            run("ip", "netns", "del", self.switch)
+        self.hub.kill()
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def http_get(self, address, timeout=0.2):
         """The body that a web server at `address` answers to a client at the switch; None without an answer."""
-        done = run("ip", "netns", "exec", self.switch, "curl", "-s", "-m", timeout, f"http://{address}/", check=False)
+        done = self.hub.run("curl", "-s", "-m", timeout, f"http://{address}/", check=False)
         return done.stdout if done.returncode == 0 else None
 
     def __enter__(self):
@@ -410,7 +388,8 @@ class Lab:
         return self
 
     def __exit__(self, *_):
-        self.destroy()
+        if not os.environ.get("LAB_KEEP"):
+            self.destroy()
 
 
 def saved_options(name):

@@ -90,7 +90,7 @@ class OperatedLab(labs.Lab):
     """A lab of OperatedNodes."""
 
     node_class = OperatedNode
-    nodes: list[OperatedNode]  # type: ignore[assignment]  # Lab creates them with node_class.
+    nodes: list[OperatedNode]
 
 
 class OperatedTest(ClusterTest):

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import pathlib
+import re
 import shutil
 import socketserver
 import threading
@@ -11,7 +12,7 @@ from collections.abc import Callable, Iterator
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
-from tests.system.package import founding, scenarios
+from tests.harness.site import Computer, Site, enter_network
 
 SYSTEM_PACKAGES = "systemd-sysv dbus iproute2 openssh-server openssh-client curl python3"
 PACKAGES = f"/packages/systole*.deb {SYSTEM_PACKAGES}"
@@ -19,8 +20,11 @@ PACKAGES = f"/packages/systole*.deb {SYSTEM_PACKAGES}"
 NETWORK, MANAGEMENT = "192.0.2", "198.51.100"
 
 
-class Rack:
+class Rack(Site[machines.Machine]):
     """The last machine is the hub: it has the network switch, and belongs to no cluster."""
+
+    hub: machines.Machine
+    bridge = "switch"
 
     def __init__(self, members: list[machines.Machine]) -> None:
         *self.nodes, self.hub = members
@@ -50,6 +54,10 @@ class Rack:
             self.hub.run(f"ip link set {port} master switch up")
             node.run(f"ip route add {MANAGEMENT}.0/24 via {NETWORK}.1")
 
+    def enter_hub_network(self) -> None:
+        """Moves the calling thread to the hub's network namespace, for good."""
+        enter_network(f"/proc/{self.hub.init}/ns/net")
+
     def split(self) -> None:
         """Keeps the nodes from reaching each other, until they are plugged in again. All of them still reach the hub."""
         self.hub.run(" && ".join(f"bridge link set dev plug{node.number} isolated on" for node in self.nodes))
@@ -57,7 +65,7 @@ class Rack:
     @staticmethod
     def is_on(node: machines.Machine) -> bool:
         """Whether the machine has power."""
-        return node.process.poll() is None
+        return node.is_on()
 
     def pull_plug(self, node: machines.Machine) -> None:
         """Ends all processes of a machine at once."""
@@ -117,6 +125,37 @@ class Rack:
             roots.run("losetup", "--detach", device)
 
 
+def deny_hypervisor(root: roots.Root) -> None:
+    """Makes a machine pass for a physical one. Otherwise the default tolerance would depend on the host of the tests."""
+    program = root.file("/usr/bin/systemd-detect-virt")
+    program.rename(program.with_suffix(".real"))
+    program.write_text('#!/bin/sh\n[ "$1" != --vm ] && exec /usr/bin/systemd-detect-virt.real "$@"\n')
+    program.chmod(0o755)
+
+
+@contextlib.contextmanager
+def booted(copies: list[roots.Root]) -> Iterator[list[machines.Machine]]:
+    """A running machine for each of these roots."""
+    for copy in copies:
+        copy.file("/usr/sbin/policy-rc.d").unlink()
+        deny_hypervisor(copy)
+    made = [machines.Machine(copy, number) for number, copy in enumerate(copies, 1)]
+    with contextlib.ExitStack() as stack:
+        for machine in made:
+            stack.callback(machine.stop)
+            machine.boot()
+        yield made
+
+
+def expect_status(machine: Computer, *patterns: str) -> None:
+    """Waits until the output of crm_mon matches all patterns."""
+    def status() -> str:
+        return machine.run("crm_mon -1 -r", check=False).stdout
+
+    machines.wait_until(lambda: all(re.search(pattern, status()) for pattern in patterns), 120,
+                        lambda: f"{patterns} in\n{status()}")
+
+
 def equip(root: roots.Root) -> None:
     """Adds the ssh key that all machines share, and the client of the power switch."""
     root.run("ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys")
@@ -126,7 +165,7 @@ def equip(root: roots.Root) -> None:
 
 
 @contextlib.contextmanager
-def new_rack(lab: scenarios.Lab, count: int, packages: str,
+def new_rack(lab: roots.Lab, count: int, packages: str,
              prepare: Callable[[roots.Root], None] = lambda _: None) -> Iterator[Rack]:
     """So many nodes and a hub, on which these packages have just been installed. Root may log in everywhere with one key.
 
@@ -144,7 +183,7 @@ def new_rack(lab: scenarios.Lab, count: int, packages: str,
     for copy in copies:
         roots.run("mount", "--bind", folder, copy.file("/power"))
         prepare(copy)
-    with founding.booted(copies) as members:
+    with booted(copies) as members:
         rack = Rack(members)
         with rack.power_switch(folder / "socket"):
             yield rack

@@ -5,11 +5,11 @@ import pty
 import re
 import select
 from collections.abc import Mapping
+from typing import Protocol
 
 from tests.harness import examples
-from tests.harness import systemd_machine as machines
 from tests.harness.devices import ipmi
-from tests.system.package import scenarios
+from tests.harness.site import Computer
 
 # What the reader types when the output ends with such a question. A server runs until Ctrl-C.
 ANSWERS = {r"[Pp]assword[^\n]*: $": f"{ipmi.PASSWORD}\n", r"\[y/N\] $": "y\n", r"\?token=\w+\n": "\x03"}
@@ -19,7 +19,14 @@ WAIT_SECONDS = 180
 STARVED = re.compile(r"; node\d is impaired: the controller is starved of processor time")
 
 
-def type_command(machine: machines.Machine, command: str) -> tuple[int, str]:
+class Login(Protocol):
+    """A machine, or one user on it."""
+
+    def command(self, line: str, /) -> list[str]:
+        """The host's command line that runs a line of the shell."""
+
+
+def type_command(machine: Login, command: str) -> tuple[int, str]:
     """Runs a command on a terminal, answers its questions, and returns its exit status and the text on the screen."""
     print(f"$ {command}", flush=True)
     words = machine.command(f"cd; {command}")
@@ -42,14 +49,15 @@ def type_command(machine: machines.Machine, command: str) -> tuple[int, str]:
     return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), output
 
 
-def type_example(machine: machines.Machine, example: str, status: int = 0, names: Mapping[str, str] | None = None) -> None:
+def type_example(machine: Computer, example: str, status: int = 0, names: Mapping[str, str] | None = None) -> None:
     """Types the commands of an example once. The last one must exit with `status`, and the others with 0."""
     statuses, outputs = zip(*(type_command(machine, command) for command in examples.commands(example, names)))
     examples.compare(example, *outputs, names=names)
-    scenarios.expect(statuses, (0,) * (len(statuses) - 1) + (status,), f"the exit statuses of {example}")
+    expected = (0,) * (len(statuses) - 1) + (status,)
+    assert statuses == expected, f"the exit statuses of {example}: {statuses} instead of {expected}"
 
 
-def await_example(machine: machines.Machine, example: str) -> None:
+def await_example(machine: Computer, example: str) -> None:
     """Repeats an example that changes nothing until the cluster has reached the state that it shows."""
     examples.follow(example, lambda command: STARVED.sub("", machine.run(f"cd; {command}", check=False).stdout),
                     seconds=WAIT_SECONDS)

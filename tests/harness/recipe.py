@@ -8,9 +8,12 @@ import concurrent.futures
 import re
 import subprocess
 import sys
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from tests.harness import examples
 from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest
 
 PAGES = labs.SOURCE / "doc/admin/recipes"
 ADDRESS = "10.99.0.100"
@@ -57,35 +60,44 @@ systemctl() {
 """
 
 
-def blocks(page, substitutions=()):
+def blocks(page: str, substitutions: Iterable[tuple[str, str]] = ()) -> list[tuple[str, str]]:
     """The shell blocks of a page as pairs: the place that its first line names, and its script for the lab."""
     found = []
     for script in re.findall(r"^```sh\n(.*?)^```$", (PAGES / page).read_text(), re.M | re.S):
         for pattern, replacement in (*substitutions, *SUBSTITUTIONS):
             script = re.sub(pattern, replacement, script)
-        found.append((re.match(r"# On (.*)\n", script).group(1), script))
+        place = re.match(r"# On (.*)\n", script)
+        assert place, f"a block of {page} does not say where it runs"
+        found.append((place[1], script))
     return found
 
 
-def show(example, node, varies=(), names=None):
+def show(example: str, node: labs.Computer, varies: Sequence[str] = (), names: Mapping[str, str] | None = None) -> None:
     """Waits until a node prints what an example shows. Either node may have the service."""
     examples.follow(example, lambda command: node.run(command, check=False).stdout,
                     names={"10.99.0": "192.0.2", **(names or {})}, varies=[r"node\d", *varies], seconds=30)
 
 
-class RecipeMixin:
+if TYPE_CHECKING:
+    MixinBase = ClusterTest
+else:
+    MixinBase = object
+
+
+class RecipeMixin(MixinBase):
     """For a ClusterTest with two nodes."""
 
-    substitutions = ()
+    lab: Any
+    substitutions: Sequence[tuple[str, str]] = ()
     stand_ins = ""
 
-    def places(self):
+    def places(self) -> dict[str, list[labs.Node]]:
         """The machines for each place that a block can name."""
         return {"both nodes": self.lab.nodes, **{node.name: [node] for node in self.lab.nodes}}
 
-    def run_block(self, place, script):
+    def run_block(self, place: str, script: str) -> None:
         """Runs a script on all machines of a place at the same time. It must succeed without a complaint from crmsh."""
-        def run_on(machine):
+        def run_on(machine: labs.Node) -> subprocess.CompletedProcess[str]:
             return machine.run("bash", "-ec", STAND_INS + self.stand_ins + script, timeout=BLOCK_SECONDS, check=False)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             for done in pool.map(run_on, self.places()[place]):
@@ -93,22 +105,22 @@ class RecipeMixin:
                 if "crm -f" in script:
                     self.assertNotRegex(done.stdout, "ERROR|WARNING", script)
 
-    def follow(self, *pages):
+    def follow(self, *pages: str) -> None:
         """Runs all blocks of these pages."""
         for page in pages:
             for place, script in blocks(page, self.substitutions):
                 self.run_block(place, script)
 
-    def roles(self, resource):
+    def roles(self, resource: str) -> list[labs.Node]:
         """The node that runs a resource, and the other node."""
-        names = labs.wait_until(lambda: self.where(resource), BLOCK_SECONDS, f"{resource} is active", 0.5)
+        names: list[str] = labs.wait_until(lambda: self.where(resource), BLOCK_SECONDS, f"{resource} is active", 0.5)
         return sorted(self.lab.nodes, key=lambda node: node.name not in names)
 
-    def assert_no_failure(self):
+    def assert_no_failure(self) -> None:
         """No operation has failed."""
         self.assertEqual([failure.attrib for failure in self.monitor().findall("failures/failure")], [])
 
-    def assert_clean(self):
+    def assert_clean(self) -> None:
         """No operation has failed, and `systole check` has no finding, except that the lab has only one network."""
         self.assert_no_failure()
         done = self.lab.nodes[0].run("systole check --no-ssh --ignore single-link", check=False, timeout=BLOCK_SECONDS)
@@ -118,46 +130,39 @@ class RecipeMixin:
 class WebServer:
     """A web server in a network namespace at the lab's switch. Its page is its name."""
 
-    def __init__(self, lab, name, address):
+    def __init__(self, lab: labs.Lab, name: str, address: str) -> None:
         self.name = name
-        self.netns = f"{lab.name}-{name}"
+        self.host = labs.NetworkHost(lab, name)
         self.folder = lab.directory / name
-        self.process = None
         self.folder.mkdir(exist_ok=True)
         (self.folder / "index.html").write_text(name)
-        labs.run("ip", "netns", "del", self.netns, check=False)
-        labs.run("ip", "netns", "add", self.netns)
-        labs.run("ip", "-n", lab.switch, "link", "add", name, "type", "veth", "peer", "name", "eth0", "netns", self.netns)
-        labs.run("ip", "-n", lab.switch, "link", "set", name, "master", "br0", "up")
-        self.run("sh", "-ec", f"ip link set lo up; ip address add {address}/24 dev eth0; ip link set eth0 up")
+        self.host.kill()
+        self.host.plug_in(name, address)
         self.start()
 
-    def run(self, *words, **options):
+    def run(self, *words: object, **options: Any) -> subprocess.CompletedProcess[str]:
         """Runs a command of the host in the server's network."""
-        return labs.run("ip", "netns", "exec", self.netns, *words, **options)
+        return self.host.run(*words, **options)
 
-    def start(self):
+    def start(self) -> None:
         """Starts the server's process. Unlike http.server's own main program, it does not look up its host name."""
         program = "import http.server as h, socketserver as s; s.TCPServer.allow_reuse_address = True; " \
                   "s.ThreadingTCPServer(('', 80), h.SimpleHTTPRequestHandler).serve_forever()"
-        # pylint: disable-next=consider-using-with
-        self.process = subprocess.Popen(["ip", "netns", "exec", self.netns, sys.executable, "-c", program], cwd=self.folder,
-                                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.host.start_daemon(self.name, "env", "--chdir", self.folder, sys.executable, "-c", program)
 
-    def stop(self):
+    def stop(self) -> None:
         """Kills the server's process."""
-        self.process.kill()
-        self.process.wait()
+        self.host.stop_daemon(self.name)
 
-    def remove(self):
+    def remove(self) -> None:
         """Removes the process and the namespace."""
         self.stop()
         # The kernel would remove the link only some time after the namespace, and the next test needs its name.
-        self.run("ip", "link", "del", "eth0")
-        labs.run("ip", "netns", "del", self.netns)
+        self.host.run("ip", "link", "del", "eth0")
+        self.host.kill()
 
 
-def web_servers(test, *addresses):
+def web_servers(test: Any, *addresses: str) -> list[WebServer]:
     """Starts the servers web1, web2 and so on for the duration of a test."""
     servers = []
     for number, address in enumerate(addresses, 1):
@@ -166,11 +171,11 @@ def web_servers(test, *addresses):
     return servers
 
 
-def wait_for_answers(lab, names, seconds, address=ADDRESS):
+def wait_for_answers(lab: labs.Lab, names: Sequence[str], seconds: float, address: str = ADDRESS) -> None:
     """Waits until six requests in a row are answered, by exactly these servers."""
-    answers = set()
+    answers: set[str] = set()
 
-    def complete():
+    def complete() -> bool:
         answers.clear()
         for _ in range(6):
             answers.add((lab.http_get(address, 5) or "no answer").strip())

@@ -147,6 +147,40 @@ class Root:
         return self.output(f"stat -c '%a %U:%G' {path}")
 
 
+class Lab:
+    """The roots of a run, which are all unmounted at its end."""
+
+    def __init__(self, work, base, packages, debian):
+        self.work, self.base, self.packages, self.debian = work, base, packages, debian
+        self.mounted = []
+
+    def unmount(self):
+        while self.mounted:
+            self.mounted.pop().unmount()
+
+    def root(self, name):
+        """A clean root with this machine's apt settings, its lists fetched, and the packages in /packages."""
+        shutil.rmtree(self.work / name, ignore_errors=True)
+        made = Root(self.work, name, self.base).mount()
+        self.mounted.append(made)
+        copy_apt_settings(made.path)
+        made.run("apt-get update -q")
+        made.file("/packages").mkdir()
+        for package in self.packages:
+            shutil.copy(package, made.file("/packages"))
+        return made
+
+    def copies(self, root, count):
+        """So many roots that begin as `root` is, which cannot be used any longer."""
+        self.mounted.remove(root)
+        root.unmount()
+        for number in range(1, count + 1):
+            name = f"{root.name}-{number}"
+            shutil.rmtree(self.work / name, ignore_errors=True)
+            self.mounted.append(Root(self.work, name, root.upper, *root.layers).mount())
+        return self.mounted[-count:]
+
+
 def make_base(folder, debian=None):
     """A minimal root of a release, by default this machine's, made once."""
     base = folder / "base"

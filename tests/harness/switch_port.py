@@ -2,15 +2,15 @@
 
 import concurrent.futures
 import contextlib
-import ctypes
 import dataclasses
 import fcntl
 import socket
 import struct
 from collections.abc import Iterator
 
-# From linux/sched.h, linux/sockios.h and linux/if.h.
-CLONE_NEWNET = 0x40000000
+from tests.harness.site import enter_network
+
+# From linux/sockios.h and linux/if.h.
 SIOCGIFFLAGS, SIOCSIFFLAGS, SIOCGIFINDEX, SIOCBRADDIF, SIOCBRDELIF = 0x8913, 0x8914, 0x8933, 0x89a2, 0x89a3
 IFF_UP = 1
 # A struct ifreq with flags, and one with an index.
@@ -27,9 +27,7 @@ class SwitchPort:
 
     def _socket(self) -> socket.socket:
         def create() -> socket.socket:
-            with open(self.namespace, "rb") as file:
-                if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), CLONE_NEWNET) != 0:
-                    raise OSError(ctypes.get_errno(), f"cannot enter {self.namespace}")
+            enter_network(self.namespace)
             return socket.socket(type=socket.SOCK_DGRAM)
 
         # The socket stays in the namespace, and the thread that has entered it ends.

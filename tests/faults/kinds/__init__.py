@@ -4,10 +4,10 @@ import contextlib
 from collections.abc import Callable
 
 from tests.faults.server import Server
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 from tests.harness import lab as labs
 
-Fault = Callable[[Site, Server], contextlib.AbstractContextManager[None]]
+Fault = Callable[[ServerSite, Server], contextlib.AbstractContextManager[None]]
 
 
 def verify(condition: Callable[[], object], effect: str, seconds: float = 10) -> None:

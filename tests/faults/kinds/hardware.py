@@ -5,11 +5,11 @@ from collections.abc import Iterator
 
 from tests.faults.kinds import verify
 from tests.faults.server import Server, State
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 
 
 @contextlib.contextmanager
-def power_off(_site: Site, server: Server) -> Iterator[None]:
+def power_off(_site: ServerSite, server: Server) -> Iterator[None]:
     """The machine goes off, and its IPMI device keeps answering."""
     server.power_off()
     yield
@@ -17,7 +17,7 @@ def power_off(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def breakdown(site: Site, server: Server) -> Iterator[None]:
+def breakdown(site: ServerSite, server: Server) -> Iterator[None]:
     """The machine goes off, and does not get past its firmware if a fence device switches it on."""
     server.can_boot = False
     with power_off(site, server):
@@ -26,7 +26,7 @@ def breakdown(site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def pulled_plug(site: Site, server: Server) -> Iterator[None]:
+def pulled_plug(site: ServerSite, server: Server) -> Iterator[None]:
     """The machine and its IPMI or Redfish device lose power. Any other device keeps answering, but cannot boot the machine."""
     with (breakdown if site.device else power_off)(site, server):
         site.set_ipmi_power(server, False)
@@ -35,7 +35,7 @@ def pulled_plug(site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def hang(_site: Site, server: Server) -> Iterator[None]:
+def hang(_site: ServerSite, server: Server) -> Iterator[None]:
     """The kernel hangs until the machine is reset."""
     server.stand_still(State.HUNG)
     yield
@@ -45,7 +45,7 @@ def hang(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def pause(_site: Site, server: Server) -> Iterator[None]:
+def pause(_site: ServerSite, server: Server) -> Iterator[None]:
     """The machine stands still while its clock runs on, like a virtual machine whose host stalls."""
     server.stand_still(State.PAUSED)
     verify(lambda: "frozen 1" in (server.machine.group / "cgroup.events").read_text(), "all processes stand still")
@@ -54,7 +54,7 @@ def pause(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def no_carrier(_site: Site, server: Server) -> Iterator[None]:
+def no_carrier(_site: ServerSite, server: Server) -> Iterator[None]:
     """The machine's port of the switch is down."""
     server.rewire(has_carrier=False)
     verify(lambda: not server.has_carrier("eth0"), "the card has no carrier")
@@ -63,7 +63,7 @@ def no_carrier(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def no_service_carrier(_site: Site, server: Server) -> Iterator[None]:
+def no_service_carrier(_site: ServerSite, server: Server) -> Iterator[None]:
     """The machine's port of the service network is down."""
     server.rewire(has_service_carrier=False)
     verify(lambda: not server.has_carrier("eth2"), "the card has no carrier")
@@ -72,7 +72,7 @@ def no_service_carrier(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def isolation(_site: Site, server: Server) -> Iterator[None]:
+def isolation(_site: ServerSite, server: Server) -> Iterator[None]:
     """The machine reaches the client and the IPMI devices, but no other isolated machine."""
     server.rewire(is_isolated=True)
     yield
@@ -80,7 +80,7 @@ def isolation(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def reboot(_site: Site, server: Server) -> Iterator[None]:
+def reboot(_site: ServerSite, server: Server) -> Iterator[None]:
     """An administrator reboots the machine without telling the cluster."""
     server.is_shutting_down = True
     server.machine.run("systemctl start --no-block --job-mode=replace-irreversibly reboot.target")

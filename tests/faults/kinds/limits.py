@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 
 from tests.faults.kinds import processes, verify
 from tests.faults.server import Server
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 from tests.harness import lab as labs
 
 MEMORY_MIB = 256
@@ -68,7 +68,7 @@ def limited(server: Server, limits: Mapping[str, int], daemons: list[int], rival
 
 
 @contextlib.contextmanager
-def starvation(_site: Site, server: Server) -> Iterator[None]:
+def starvation(_site: ServerSite, server: Server) -> Iterator[None]:
     """The manager and its agents share 2 % of a processor with 20 busy loops."""
     rivals = processes.start_stopped(server, "1 while 1", 20)
     with limited(server, {"cpu.cfs_quota_us": 2000}, processes.manager(server), rivals) as group:
@@ -77,7 +77,7 @@ def starvation(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def no_fork(_site: Site, server: Server) -> Iterator[None]:
+def no_fork(_site: ServerSite, server: Server) -> Iterator[None]:
     """The manager can create neither processes nor threads."""
     with limited(server, {"pids.max": 1}, processes.manager(server), processes.start_stopped(server, "fork")) as group:
         verify(lambda: group.count("pids.events", "max"), "the kernel refuses a fork")
@@ -95,7 +95,7 @@ def descriptor_limit(pid: int, new: int | None = None) -> int | None:
 
 
 @contextlib.contextmanager
-def no_descriptors(_site: Site, server: Server) -> Iterator[None]:
+def no_descriptors(_site: ServerSite, server: Server) -> Iterator[None]:
     """Each daemon of the manager has reached its limit of open files."""
     def exhaust(pid: int) -> bool:
         first_free = next(number for number in itertools.count() if not os.path.lexists(f"/proc/{pid}/fd/{number}"))
@@ -118,7 +118,7 @@ def make_room_for_oom_scores() -> None:
 
 
 @contextlib.contextmanager
-def memory_hogs(_site: Site, server: Server, mib: int, with_corosync: bool = True) -> Iterator[None]:
+def memory_hogs(_site: ServerSite, server: Server, mib: int, with_corosync: bool = True) -> Iterator[None]:
     """Processes of this size ask for a quarter more memory than is free."""
     daemons = processes.manager(server) + (processes.find(server.machine.group, "corosync") if with_corosync else [])
     hogs = processes.start_stopped(server, f"""

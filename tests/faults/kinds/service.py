@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from tests.faults.kinds import processes, verify
 from tests.faults.layout import FAULT_FOLDER
 from tests.faults.server import Server
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 
 
 def signal_daemon(server: Server, number: signal.Signals, *states: str) -> None:
@@ -18,21 +18,21 @@ def signal_daemon(server: Server, number: signal.Signals, *states: str) -> None:
 
 
 @contextlib.contextmanager
-def crash(_site: Site, server: Server) -> Iterator[None]:
+def crash(_site: ServerSite, server: Server) -> Iterator[None]:
     """The web server dies once."""
     signal_daemon(server, signal.SIGKILL, "", "Z")
     yield
 
 
 @contextlib.contextmanager
-def hang(_site: Site, server: Server) -> Iterator[None]:
+def hang(_site: ServerSite, server: Server) -> Iterator[None]:
     """The web server's process lives, but never answers again."""
     signal_daemon(server, signal.SIGSTOP, "T")
     yield
 
 
 @contextlib.contextmanager
-def agent_fault(site: Site, server: Server, name: str) -> Iterator[None]:
+def agent_fault(site: ServerSite, server: Server, name: str) -> Iterator[None]:
     """One of the faults of daemon_agent.sh. The agent must meet it on at least one node."""
     flag = server.machine.root.file(f"{FAULT_FOLDER}/{name}")
     flag.touch()
@@ -43,7 +43,7 @@ def agent_fault(site: Site, server: Server, name: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def no_backend(_site: Site, server: Server) -> Iterator[None]:
+def no_backend(_site: ServerSite, server: Server) -> Iterator[None]:
     """The web server's unit cannot start."""
     flag = server.machine.root.file(f"{FAULT_FOLDER}/no-backend")
     flag.touch()

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from tests.faults.kinds import processes, verify
 from tests.faults.layout import DISK
 from tests.faults.server import Server
-from tests.faults.site import Site
+from tests.faults.site import ServerSite
 from tests.harness import lab as labs
 
 
@@ -20,7 +20,7 @@ def fill(server: Server, folder: str, error: str = "No space left") -> None:
 
 
 @contextlib.contextmanager
-def full_tmpfs(_site: Site, server: Server, folder: str) -> Iterator[None]:
+def full_tmpfs(_site: ServerSite, server: Server, folder: str) -> Iterator[None]:
     """A program fills a tmpfs once. The tmpfs shrinks first, to spare the host's memory."""
     size, used = map(int, server.machine.output(f"df -k --type tmpfs --output=size,used {folder}").split()[-2:])
     with server.until_off() as undo:
@@ -31,7 +31,7 @@ def full_tmpfs(_site: Site, server: Server, folder: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def shm_kept_full(site: Site, server: Server) -> Iterator[None]:
+def shm_kept_full(site: ServerSite, server: Server) -> Iterator[None]:
     """A program takes all the space that becomes free in /dev/shm."""
     writer = processes.start_stopped(server, """open FILE, ">>/dev/shm/filler"; $block = "x" x 65536;
         while (-s FILE < 2e8) { syswrite(FILE, $block) or select(undef, undef, undef, 0.02) }""")
@@ -50,7 +50,7 @@ def require_disk(server: Server) -> None:
 
 
 @contextlib.contextmanager
-def full_disk(_site: Site, server: Server) -> Iterator[None]:
+def full_disk(_site: ServerSite, server: Server) -> Iterator[None]:
     """The disk with the cluster's state and log files is full."""
     require_disk(server)
     space = os.statvfs(server.file(DISK))
@@ -61,7 +61,7 @@ def full_disk(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def read_only_disk(_site: Site, server: Server) -> Iterator[None]:
+def read_only_disk(_site: ServerSite, server: Server) -> Iterator[None]:
     """The kernel makes that disk read-only after an error. This cannot be undone."""
     require_disk(server)
     server.machine.run(f"mount -o remount,abort {DISK}", check=False)
@@ -70,7 +70,7 @@ def read_only_disk(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def frozen_disk(_site: Site, server: Server) -> Iterator[None]:
+def frozen_disk(_site: ServerSite, server: Server) -> Iterator[None]:
     """Each write to that disk waits, as during a backup."""
     require_disk(server)
     writer = processes.start_stopped(server, f'mkdir "{DISK}/probe"')
@@ -83,7 +83,7 @@ def frozen_disk(_site: Site, server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def stalled_syslog(_site: Site, server: Server) -> Iterator[None]:
+def stalled_syslog(_site: ServerSite, server: Server) -> Iterator[None]:
     """journald stands still, and other programs have filled the queue of /dev/log."""
     def blocks() -> bool:
         # A new socket has an empty send buffer, so only the receiver's queue can be full.

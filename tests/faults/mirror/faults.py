@@ -9,11 +9,11 @@ from tests.harness import lab as labs
 from tests.harness.devices.witness import Witness
 from tests.harness.uml import mirror_disks as disks
 from tests.harness.uml import mirror_network as network
-from tests.harness.uml.mirror_machines import Machine
-from tests.harness.uml.mirror_site import DB, SECONDS, YES, Site
+from tests.harness.uml.mirror_machines import MirrorNode
+from tests.harness.uml.mirror_site import DB, SECONDS, YES, MirrorSite
 
 # A fault of several steps can yield what went wrong between them.
-Fault = Callable[[Site, Machine], contextlib.AbstractContextManager[list[str] | None]]
+Fault = Callable[[MirrorSite, MirrorNode], contextlib.AbstractContextManager[list[str] | None]]
 
 # How long a split outlasts the return of the fence devices if nobody is fenced.
 FENCING_SECONDS = 90
@@ -21,18 +21,18 @@ SLOW_MILLISECONDS = 100
 PGBENCH = f"/usr/lib/postgresql/15/bin/pgbench --host {DB.address} --username shop shop"
 
 
-def of_node(fault: Callable[[Machine], contextlib.AbstractContextManager[None]]) -> Fault:
+def of_node(fault: Callable[[MirrorNode], contextlib.AbstractContextManager[None]]) -> Fault:
     """A fault of the lab that needs only the node."""
     return lambda _site, node: fault(node)
 
 
-def once(action: Callable[[Machine], None]) -> Fault:
+def once(action: Callable[[MirrorNode], None]) -> Fault:
     """A fault that has no cause to remove."""
     return lambda _site, node: contextlib.nullcontext(action(node))
 
 
 @contextlib.contextmanager
-def power_off(_site: Site, node: Machine | Witness) -> Iterator[None]:
+def power_off(_site: MirrorSite, node: MirrorNode | Witness) -> Iterator[None]:
     """The machine goes off, and its fence device keeps answering."""
     node.kill()
     yield
@@ -40,7 +40,7 @@ def power_off(_site: Site, node: Machine | Witness) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def hang(_site: Site, node: Machine) -> Iterator[None]:
+def hang(_site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """The kernel hangs until the machine is reset."""
     with node.paused():
         yield
@@ -49,21 +49,21 @@ def hang(_site: Site, node: Machine) -> Iterator[None]:
             node.start()
 
 
-def reboot(node: Machine) -> None:
+def reboot(node: MirrorNode) -> None:
     """User-mode Linux cannot restart itself."""
     node.shut_down()
     node.start()
 
 
 @contextlib.contextmanager
-def move(_site: Site, node: Machine) -> Iterator[None]:
+def move(_site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """An administrator moves the service away."""
     node.run(f"systole move {DB.name} {node.peer.name} {YES}", timeout=SECONDS)
     yield
 
 
 @contextlib.contextmanager
-def drain(_site: Site, node: Machine) -> Iterator[None]:
+def drain(_site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """An administrator drains the node."""
     node.run(f"systole drain {node.name} {YES}", timeout=SECONDS)
     yield
@@ -71,22 +71,22 @@ def drain(_site: Site, node: Machine) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def switch_restart(_site: Site, node: Machine) -> Iterator[None]:
+def switch_restart(_site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """The node and its fence device have no network."""
     with network.no_fence_device(node), network.no_carrier(node):
         yield
 
 
-def split(site: Site, _node: Machine) -> contextlib.AbstractContextManager[None]:
+def split(site: MirrorSite, _node: MirrorNode) -> contextlib.AbstractContextManager[None]:
     """The nodes reach their own clients and the fence devices."""
-    return network.split(site.lab)
+    return network.split(site)
 
 
 @contextlib.contextmanager
-def split_without_fencing(site: Site, node: Machine) -> Iterator[None]:
+def split_without_fencing(site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """The fence device returns before the network, so that a winner takes over a mirror that it has not seen for long."""
     before = len(site.fencings())
-    with network.split(site.lab):
+    with network.split(site):
         with network.no_fence_device(node):
             yield
         if not site.has_power_device:
@@ -96,7 +96,7 @@ def split_without_fencing(site: Site, node: Machine) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def rotten_block(site: Site, node: Machine) -> Iterator[None]:
+def rotten_block(site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """A block changes on the node's disk, and the copies are then compared."""
     def has_compared() -> bool:
         copy = primary.copies().get(DB.minor)
@@ -116,7 +116,7 @@ def rotten_block(site: Site, node: Machine) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def slow_disk_under_load(_site: Site, node: Machine) -> Iterator[None]:
+def slow_disk_under_load(_site: MirrorSite, node: MirrorNode) -> Iterator[None]:
     """pgbench runs on the other node. Its rate keeps the slow disk busy, but not the processors."""
     peer = node.peer
     peer.run(f"{PGBENCH} --initialize --init-steps dtGp", timeout=SECONDS)

@@ -3,8 +3,8 @@
 import re
 import time
 
-from tests.harness.uml.mirror_machines import Machine
-from tests.harness.uml.mirror_site import SECONDS, Site
+from tests.harness.uml.mirror_machines import MirrorNode
+from tests.harness.uml.mirror_site import SECONDS, MirrorSite
 
 # A word in capitals after a command is a placeholder, for which the person has no value.
 COMMAND = re.compile(r"(systole (?:fence confirm|cluster unblock|cluster start|cleanup|start|restart|"
@@ -20,20 +20,20 @@ def named_commands(text: str) -> list[str]:
 class Person:
     """Tries each command once in a day."""
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: MirrorSite) -> None:
         self.site = site
         self.reasons: list[str] = []
         self.commands: list[str] = []
         self.notes: list[tuple[float, str]] = []  # for the timeline
 
-    def read_status(self, node: Machine) -> tuple[str | None, str]:
+    def read_status(self, node: MirrorNode) -> tuple[str | None, str]:
         """The health and the problems."""
-        status = self.site.status_on(node)
+        status = node.status()
         problems = "".join(f"\n{problem['message']}" for problem in status.get("problems", []))
         self.notes.append((time.monotonic(), f"the status on {node.name} is {status.get('health', 'not available')}{problems}"))
         return status.get("health"), problems
 
-    def follow(self, node: Machine, text: str) -> bool:
+    def follow(self, node: MirrorNode, text: str) -> bool:
         """Runs the first new command in a text. Returns whether there was one."""
         command = next((each for each in named_commands(text) if each not in self.commands), None)
         if command is None:

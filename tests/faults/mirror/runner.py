@@ -17,7 +17,7 @@ from tests.faults.runner import LOGS, SITE_ERRORS, workers
 from tests.faults.site import WITH_WITNESS, WITNESS_AND_IPMI
 from tests.harness import lab as labs
 from tests.harness.uml import image, machines
-from tests.harness.uml.mirror_site import KIND, SECOND, YES, Site
+from tests.harness.uml.mirror_site import KIND, SECOND, YES, MirrorSite
 
 NODE_LOGS = ("journal.log", "console.log", "var-log/pacemaker/pacemaker.log")
 # Reading the status slows a takeover down on these machines, so a comparison of times does it only in a long outage.
@@ -40,16 +40,17 @@ class Options:  # pylint: disable=too-many-instance-attributes  # Each is an opt
     product: str = Systole.name  # for the results and the logs
     status_after: float = outcome.GAP_SECONDS  # how long an outage lasts before the status is read
 
-    def new_site(self) -> Site:
+    @contextlib.contextmanager
+    def new_site(self) -> Iterator[MirrorSite]:
         """A process has one site at a time."""
-        site = Site.create(f"days-{os.getpid()}", self.made, self.stage)
-        if self.device in WITH_WITNESS:
-            site.add_witness(has_power_device=self.device == WITNESS_AND_IPMI)
-        return site
+        with MirrorSite.of_image(f"days-{os.getpid()}", self.made, self.stage) as site:
+            if self.device in WITH_WITNESS:
+                site.add_witness(has_power_device=self.device == WITNESS_AND_IPMI)
+            yield site
 
 
 @contextlib.contextmanager
-def logging(site: Site, work: pathlib.Path, name: str, product: str = Systole.name) -> Iterator[list[str]]:
+def logging(site: MirrorSite, work: pathlib.Path, name: str, product: str = Systole.name) -> Iterator[list[str]]:
     """At the end, saves the texts of the yielded list, and all that the nodes and their kernels have logged since."""
     files = [node.directory / file for node in site.nodes for file in NODE_LOGS]
     offsets = {file: file.stat().st_size for file in files if file.exists()}
@@ -57,7 +58,7 @@ def logging(site: Site, work: pathlib.Path, name: str, product: str = Systole.na
     try:
         yield texts
     finally:
-        texts += [f"== {file.relative_to(site.lab.directory)}\n"
+        texts += [f"== {file.relative_to(site.directory)}\n"
                   f"{file.read_bytes()[offsets.get(file, 0):].decode(errors='replace')}"
                   for file in files if file.exists()]
         (work / LOGS / f"{product}-{name}.log").write_text("\n\n".join(texts))
@@ -74,7 +75,7 @@ def divide(days: Sequence[Day]) -> list[list[Day]]:
         batch[0].row.leaves_damage, -sum((day.length or day.row.patience / 2) + day.row.watch for day in batch)))
 
 
-def clean_up(site: Site) -> bool:
+def clean_up(site: MirrorSite) -> bool:
     """Makes the cluster forget the previous day. Returns whether the site is ready."""
     if not site.is_whole():
         return False
@@ -102,13 +103,13 @@ class Worker:
                 return
             yield from self.batches[number]
 
-    def prepare(self, site: Site, day: Day) -> Day:
+    def prepare(self, site: MirrorSite, day: Day) -> Day:
         """Returns the day with the nodes' real roles: after the first day, the service stays where it is to save time."""
         if not 0 < self.mirrors <= day.row.mirrors or not clean_up(site):
             site.restore(self.disks)
             self.mirrors = 1
         if not self.results:
-            site.place(site.lab.node(day.serving))
+            site.place(site.node(day.serving))
         if self.mirrors < day.row.mirrors:
             site.add_second_mirror()
         primary, standby = site.roles()
@@ -116,7 +117,7 @@ class Worker:
             site.place(standby, SECOND)
         return day.served_by(primary.name)
 
-    def run_day(self, site: Site, day: Day) -> str:
+    def run_day(self, site: MirrorSite, day: Day) -> str:
         """Records and prints the result. Returns the text for the log."""
         began = time.monotonic()
         day = self.prepare(site, day)
@@ -160,7 +161,7 @@ def make_disks(options: Options, folder: pathlib.Path) -> None:
     began = time.monotonic()
     with options.new_site() as site, logging(site, options.work, "mirror-set-up", options.product):
         site.set_up(f"--tolerate {options.tolerate}")
-        site.save(folder)
+        site.save_disks(folder)
     (folder / "complete").touch()
     print(f"The set-up of the mirror took {time.monotonic() - began:.0f} s.", flush=True)
 

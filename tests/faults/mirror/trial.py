@@ -17,7 +17,7 @@ from tests.harness import lab as labs
 from tests.harness.uml import mirror_network
 from tests.harness.uml.mirror_clients import Clients
 from tests.harness.uml.mirror_machines import PROMOTION
-from tests.harness.uml.mirror_site import DB, SECOND, SECONDS, Site
+from tests.harness.uml.mirror_site import DB, SECOND, SECONDS, MirrorSite
 
 POLL_SECONDS = 5
 STEADY_SECONDS = 8
@@ -39,7 +39,7 @@ def becomes_true(condition: Callable[[], object], seconds: float, interval: floa
 class Trial:
     """The steps of a day on a site whose clients commit."""
 
-    def __init__(self, site: Site, day: Day, clients: Sequence[Clients], changes: list[Change]) -> None:
+    def __init__(self, site: MirrorSite, day: Day, clients: Sequence[Clients], changes: list[Change]) -> None:
         self.site, self.day, self.clients, self.changes = site, day, clients, changes
         self.person = Person(site)
         self.lost: set[str] = set()
@@ -47,7 +47,7 @@ class Trial:
 
     def hit(self, victim: str, cause: contextlib.ExitStack) -> None:
         """Causes the fault on a node or the witness, until the stack is closed."""
-        machine = self.site.witness if victim == WITNESS else self.site.lab.node(victim)
+        machine = self.site.witness if victim == WITNESS else self.site.node(victim)
         self.findings.extend(cause.enter_context(self.day.row.fault(self.site, machine)) or [])
 
     def is_served(self, within: float = outcome.GAP_SECONDS) -> bool:
@@ -70,7 +70,7 @@ class Trial:
 
     def wait_for_boots(self) -> None:
         """The time of a boot depends on the host's load, so it does not count against the cluster."""
-        for node in map(self.site.lab.node, {change.node for change in self.changes}):
+        for node in map(self.site.node, {change.node for change in self.changes}):
             becomes_true(lambda node=node: not node.is_running or node.has_started_cluster(), SECONDS)
 
     def get_help(self, condition: Callable[[], bool], reason: str) -> None:
@@ -155,7 +155,7 @@ class Trial:
             restarts=sum(each.restarts() for each in self.clients), **more)
 
 
-def observe(site: Site, day: Day, status_after: float) -> outcome.Observations:
+def observe(site: MirrorSite, day: Day, status_after: float) -> outcome.Observations:
     """Runs a day on a site that is ready, and has the day's mirrors.
 
     The status is read once an outage has lasted for `status_after` seconds."""
@@ -163,8 +163,8 @@ def observe(site: Site, day: Day, status_after: float) -> outcome.Observations:
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(Clients(site, mirror)) for mirror in (DB, SECOND)[:day.row.mirrors]]
         # On the standby's side of a split, the client is the one that a takeover leaves behind.
-        side = mirror_network.side_of(site.lab.node(day.serving).peer)
-        waiter = stack.enter_context(WaitingClient(site.lab.directory).running(side, DB.address))
+        side = mirror_network.side_of(site.node(day.serving).peer)
+        waiter = stack.enter_context(WaitingClient(site.directory).running(side.netns, DB.address))
         time.sleep(day.row.warm_up + day.phase)
         labs.wait_until(waiter.is_waiting, 60, "a client waits for a reply", 0.5)
         labs.wait_until(lambda: all(each.times(node.name) for each in clients for node in site.nodes), 60,

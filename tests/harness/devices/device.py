@@ -7,6 +7,7 @@ import socket
 import socketserver
 import threading
 from collections.abc import Iterator
+from typing import Any
 
 from tests.harness import rack
 from tests.harness.devices import ipmi
@@ -129,7 +130,7 @@ class Listener(socketserver.ThreadingTCPServer):
         self.connections: set[socket.socket] = set()
         super().__init__((address, port), socketserver.BaseRequestHandler)
 
-    def finish_request(self, request: socket.socket, client_address: object) -> None:
+    def finish_request(self, request: Any, client_address: object) -> None:
         self.connections.add(request)
         try:
             if self.device.is_refusing:

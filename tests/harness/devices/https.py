@@ -11,6 +11,7 @@ import socket
 import ssl
 import tempfile
 import urllib.parse
+from typing import Any
 
 from tests.harness import lab as labs
 from tests.harness import rack
@@ -18,7 +19,7 @@ from tests.harness.devices.device import Device
 from tests.harness.devices.power import Power
 
 # The HTTP status and the JSON body, if there is one.
-Response = tuple[int, dict | None]
+Response = tuple[int, dict[str, Any] | None]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,6 +57,7 @@ def self_signed() -> ssl.SSLContext:
 class Handler(http.server.BaseHTTPRequestHandler):
     """Passes the requests of one connection to `server`, which is an HttpsDevice."""
 
+    server: Any
     protocol_version = "HTTP/1.1"
 
     def _serve(self) -> None:
@@ -77,7 +79,7 @@ class HttpsDevice(Device):
     """A subclass implements the API in _route()."""
 
     port = 443
-    options = ("ssl_insecure=1",)
+    options: tuple[str, ...] = ("ssl_insecure=1",)
 
     def __init__(self, power: Power, network: str = rack.MANAGEMENT) -> None:
         super().__init__(power, network)
@@ -94,4 +96,4 @@ class HttpsDevice(Device):
 
     def converse(self, connection: socket.socket) -> None:
         with self._tls.wrap_socket(connection, server_side=True) as secured:
-            Handler(secured, secured.getpeername(), self)
+            Handler(secured, secured.getpeername(), self)  # type: ignore[arg-type]  # It needs no real server.

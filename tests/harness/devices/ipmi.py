@@ -1,9 +1,11 @@
-"""An IPMI device for each node of a rack: Debian's ipmi_sim on the hub, wired to the power switch."""
+"""An IPMI device for each node: Debian's ipmi_sim, wired to the site's power switch."""
 
 import re
+from collections.abc import Mapping, Sequence
 
 from tests.harness import rack
 from tests.harness import systemd_machine as machines
+from tests.harness.site import Computer
 
 USER, PASSWORD = "admin", "secret"
 
@@ -16,7 +18,7 @@ priv_limit admin
 allowed_auths_admin md5
 guid 000102030405060708090a0b0c0d0e0f
 endlan
-chassis_control "/root/chassis {node}"
+chassis_control "env -u LD_LIBRARY_PATH sh {folder}/chassis {node}"
 user 2 true "{user}" "{password}" admin 10 md5
 """
 COMMANDS = """mc_setbmc 0x20
@@ -24,12 +26,11 @@ mc_add 0x20 0 no-device-sdrs 1 1 1 0x80 0 0
 mc_enable 0x20
 """
 # The simulator calls it with "get power" or "set power 0|1".
-CHASSIS = """#!/bin/sh
-switch() { fence_netns --socket=/power/socket --plug="$1" --action="$2" >/dev/null; }
-case "$2 $3 ${4:-}" in
+CHASSIS = """switch() {{ {agent} --socket={socket} --plug="$1" --action="$2" >/dev/null; }}
+case "$2 $3 ${{4:-}}" in
     "get power ") if switch "$1" status; then echo power:1; else echo power:0; fi ;;
-    "set power 0") switch "$1" off ;;
-    "set power 1") switch "$1" on ;;
+    "set power 0") (exec >/dev/null; switch "$1" off) {background} ;;
+    "set power 1") (exec >/dev/null; switch "$1" on) {background} ;;
     *) exit 1 ;;
 esac
 """
@@ -40,22 +41,36 @@ exec /usr/bin/ipmitool.real "$@"
 """
 
 
+def chassis(agent: object, socket: object, answers_first: bool) -> str:
+    """The script that connects a simulator to a power switch. A real device answers before the power is gone."""
+    return CHASSIS.format(agent=agent, socket=socket, background="&" if answers_first else "")
+
+
+def start_simulators(host: Computer, card: str, addresses: Mapping[str, str], script: str, *,
+                     folder: object = "/root", program: Sequence[object] = ("ipmi_sim",)) -> None:
+    """Gives a network card of `host` the address of each node's device, and starts a simulator there.
+
+    `script` is usually the result of chassis(). The simulators keep their files in `folder`."""
+    # pylint: disable=too-many-arguments  # The last two are only for a host without the package openipmi.
+    host.put(f"{folder}/chassis", script)
+    host.put(f"{folder}/commands", COMMANDS)
+    for node, address in addresses.items():
+        settings = f"{folder}/{node}.conf"
+        host.put(settings, SETTINGS.format(node=node, address=address, user=USER, password=PASSWORD, folder=folder))
+        host.run("ip", "address", "add", f"{address}/24", "dev", card)
+        host.start_daemon(f"ipmi-{node}", *program, "-n", "-c", settings, "-f", f"{folder}/commands", "-s", folder)
+
+
 def address_of(node: machines.Machine) -> str:
-    """The address of a node's device."""
+    """The address of the device of a rack's node."""
     return f"{rack.MANAGEMENT}.1{node.number}"
 
 
 def start_devices(site: rack.Rack) -> None:
     """Returns when all devices answer. The hub needs the packages openipmi and ipmitool."""
-    hub = site.hub
-    hub.root.file("/root/chassis").write_text(CHASSIS)
-    hub.root.file("/root/chassis").chmod(0o755)
-    hub.root.file("/root/commands").write_text(COMMANDS)
-    for node in site.nodes:
-        name, address = f"node{node.number}", address_of(node)
-        hub.root.file(f"/root/{name}.conf").write_text(SETTINGS.format(node=name, address=address, user=USER, password=PASSWORD))
-        hub.run(f"ip address add {address}/24 dev switch && systemd-run --unit ipmi-{name} "
-                f"ipmi_sim -n -c /root/{name}.conf -f /root/commands -s /root")
+    hub, addresses = site.hub, {node.name: address_of(node) for node in site.nodes}
+    start_simulators(hub, site.bridge, addresses, chassis("fence_netns", "/power/socket", answers_first=False))
+    for address in addresses.values():
         ask = f"ipmitool -I lanplus -C 3 -H {address} -U {USER} -P '{PASSWORD}' power status"
         machines.wait_until(lambda ask=ask: "is on" in hub.run(ask, check=False).stdout, 30,
                             lambda ask=ask: "the device answers: " + hub.run(f"{ask}; journalctl -n 20", check=False).stdout)

@@ -64,6 +64,7 @@ class Libvirt(Device):
 
     def authorize_key(self, is_authorized: bool) -> None:
         """Makes the hosts of a rack accept or reject the nodes' key."""
+        assert self._hub, "equip() comes first"
         self._hub.run(f"cp /root/.ssh/id_ed25519.pub {AUTHORIZED_KEYS}" if is_authorized else f"rm -f {AUTHORIZED_KEYS}")
 
     def counts(self) -> Counts:

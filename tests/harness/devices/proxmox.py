@@ -57,7 +57,7 @@ class Proxmox(HttpsDevice):
         self._csrf_tokens[ticket] = token
         return 200, {"data": {"username": self.username, "ticket": ticket, "CSRFPreventionToken": token}}
 
-    def _summary(self, node: int) -> dict:
+    def _summary(self, node: int) -> dict[str, object]:
         return {"vmid": int(self.plug(node)), "name": f"node{node}", "status": "running" if self.power.runs(node) else "stopped"}
 
     def _on_host(self, host: str, words: list[str]) -> Response:

@@ -35,7 +35,7 @@ class Redfish(HttpsDevice):
         node = next(each for each in self.power.nodes if self.address(each) == request.address)
         if (request.method, request.path) == ("POST", RESET):
             return self._reset(node, request.body)
-        resources = {
+        resources: dict[str, dict[str, object]] = {
             ROOT: {"@odata.type": "#ServiceRoot.v1_5_0.ServiceRoot", "Id": "RootService", "Name": "Root Service",
                    "RedfishVersion": "1.6.0", "Systems": {"@odata.id": SYSTEMS}},
             SYSTEMS: {"@odata.type": "#ComputerSystemCollection.ComputerSystemCollection", "Name": "Systems",

@@ -2,7 +2,6 @@
 
 import concurrent.futures
 import contextlib
-import ctypes
 from collections.abc import Iterator
 
 from tests.harness import rack
@@ -14,22 +13,15 @@ from tests.harness.devices.redfish import Redfish
 from tests.harness.devices.switch import Switch
 from tests.harness.devices.vcenter import Vcenter
 
-DEVICES: dict[str, type[Device]] = {kind.name: kind for kind in (Redfish, Proxmox, Vcenter, Libvirt, Switch)}
+KINDS: tuple[type[Device], ...] = (Redfish, Proxmox, Vcenter, Libvirt, Switch)
+DEVICES = {kind.name: kind for kind in KINDS}
 # The nodes need these in addition to rack.SYSTEM_PACKAGES.
 PACKAGES = "fence-agents telnet"
-CLONE_NEWNET = 0x40000000
 
 
 def set_reachable(site: rack.Rack, address: str, is_reachable: bool) -> None:
     """Gives the hub a device's address, or takes it away. Packets to an address that is away get no answer."""
     site.hub.run(f"ip address replace {address}/32 dev switch" if is_reachable else f"ip address flush dev switch to {address}")
-
-
-def enter_hub_network(site: rack.Rack) -> None:
-    """Moves the calling thread to the hub's network namespace."""
-    with open(f"/proc/{site.hub.init}/ns/net", "rb") as namespace:
-        if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
-            raise OSError(ctypes.get_errno(), "cannot enter the network namespace of the hub")
 
 
 @contextlib.contextmanager
@@ -44,6 +36,6 @@ def started(name: str, site: rack.Rack, power: Power | None = None) -> Iterator[
             stack.callback(set_reachable, site, address, False)
         device.equip(site)
         with concurrent.futures.ThreadPoolExecutor(1) as thread:
-            thread.submit(enter_hub_network, site).result()
-            thread.submit(stack.enter_context, device.serving()).result()
+            thread.submit(site.enter_hub_network).result()
+            thread.submit(lambda: stack.enter_context(device.serving())).result()
         yield device

@@ -1,19 +1,20 @@
-"""A witness for a lab: the etcd of the machines' image, which runs in a network namespace because a third kernel costs much."""
+"""A witness for a lab: a real etcd, which runs in a network namespace because a third kernel costs much."""
 
 import contextlib
 import os
 import pathlib
 import shutil
 import signal
-import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from tests.harness import lab as labs
-from tests.harness import processes
+from tests.harness.site import Computer
 from tests.harness.uml import machines
 
 PORT = "witness"  # of the switch
-REPORT = "/usr/lib/pacemaker/systole-guard report"
+GUARD = "/usr/lib/pacemaker/systole-guard"
+REPORT = f"{GUARD} report"
+DAEMON = "etcd"
 
 
 def is_at_rest(report: str) -> bool:
@@ -22,41 +23,52 @@ def is_at_rest(report: str) -> bool:
     return "clear" in words and not words & {"trouble", "holder", "barred", "held", "stale", "unlisted", "peer-unleased"}
 
 
+def are_at_rest(nodes: Iterable[Computer]) -> bool:
+    """Whether either node could go on alone with the witness."""
+    return all(is_at_rest(node.ask(REPORT)) for node in nodes)
+
+
+def url_at(address: str) -> str:
+    """Where the clients reach the etcd at an address."""
+    return f"http://{address}:2379"
+
+
+def start_etcd(host: Computer, program: object, address: str, data: object) -> None:
+    """Starts the daemon DAEMON, and returns before it answers."""
+    host.start_daemon(DAEMON, program, "--data-dir", data, "--listen-client-urls", url_at(address),
+                      "--advertise-client-urls", url_at(address))
+
+
 class Witness:
-    """It is on the clients' network, from create() until destroy()."""
+    """The etcd of the machines' image. It is on the clients' network, from create() until destroy()."""
 
     def __init__(self, lab: machines.Machines) -> None:
         self.lab = lab
-        self.netns = f"{lab.name}-witness"
+        self.host = labs.NetworkHost(lab, "witness")
         self.address = f"{lab.subnet}.30"
-        self.url = f"http://{self.address}:2379"
-        self.pid_file = lab.directory / "witness.pid"
+        self.url = url_at(self.address)
         # On the host's disk, each write would wait for those of all the machines.
-        self.data = pathlib.Path("/dev/shm", f"systole-lab-{self.netns}")
+        self.data = pathlib.Path("/dev/shm", f"systole-lab-{self.host.netns}")
 
     @property
     def exists(self) -> bool:
         """Whether the lab has a witness, which may be off."""
-        return self.pid_file.exists()
+        return self.host.is_on()
 
     @property
     def pid(self) -> int | None:
         """None while it is off."""
-        return processes.pid_of(self.pid_file.read_text()) if self.exists else None
+        return self.host.daemon_pid(DAEMON)
 
     def create(self) -> None:
         """Connects it to the switch, and starts it."""
-        for command in (f"netns add {self.netns}",
-                        f"-n {self.lab.switch} link add {PORT} master br0 type veth peer name eth0 netns {self.netns}",
-                        f"-n {self.netns} address add {self.address}/24 dev eth0",
-                        f"-n {self.netns} link set eth0 up", f"-n {self.netns} link set lo up"):
-            labs.run("ip", *command.split())
+        self.host.plug_in(PORT, self.address)
         self.start()
 
     def destroy(self) -> None:
         """Removes it with its data, if it exists."""
         self.kill()
-        labs.run("ip", "netns", "delete", self.netns, check=False)
+        self.host.kill()
         shutil.rmtree(self.data, ignore_errors=True)
 
     def set_carrier(self, has_carrier: bool, check: bool = True) -> None:
@@ -66,36 +78,29 @@ class Witness:
     def start(self) -> None:
         """Returns when etcd answers."""
         self.set_carrier(True)
-        inside = ["ip", "netns", "exec", self.netns]
-        with open(self.lab.directory / "witness.log", "ab") as log:
-            child = subprocess.Popen(  # pylint: disable=consider-using-with  # The lab waits for its children.
-                [*inside, pathlib.Path(self.lab.kernel).with_name("etcd"), "--data-dir", self.data,
-                 "--listen-client-urls", self.url, "--advertise-client-urls", self.url],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={"PATH": os.environ["PATH"]}, start_new_session=True)
-        self.lab.children.append(child)
-        self.pid_file.write_text(processes.mark(child.pid))
-        machines.prefer(child.pid)
-        ask = [*inside, "curl", "--fail", "--noproxy", "*", "--max-time", "2", f"{self.url}/health"]
-        labs.wait_until(lambda: labs.run(*ask, check=False).returncode == 0, 60, "the witness answers", 0.3)
+        start_etcd(self.host, pathlib.Path(self.lab.kernel).with_name("etcd"), self.address, self.data)
+        machines.prefer(self.pid)
+        labs.wait_until(lambda: self.host.succeeds("curl", "--fail", "--noproxy", "*", "--max-time", "2", f"{self.url}/health"),
+                        60, "the witness answers", 0.3)
 
     def kill(self) -> None:
         """Cuts the power. The port goes down first, because the kernel would tell the clients."""
-        if pid := self.pid:
+        if self.pid:
             self.set_carrier(False, check=False)
-            os.kill(pid, signal.SIGKILL)
-            labs.wait_until(lambda: not self.pid, 10, "the witness is off")
+            self.host.stop_daemon(DAEMON)
             # Its other threads keep the ports open a little longer.
-            labs.wait_until(lambda: not labs.run("ip", "netns", "exec", self.netns, "ss", "-Htln", check=False).stdout, 10,
-                            "the witness's ports are free")
+            labs.wait_until(lambda: not self.host.ask("ss", "-Htln"), 10, "the witness's ports are free")
 
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
         """It stands still, and answers the waiting requests afterwards."""
-        os.kill(self.pid, signal.SIGSTOP)
+        pid = self.pid
+        assert pid, "the witness is off"
+        os.kill(pid, signal.SIGSTOP)
         try:
             yield
         finally:
-            os.kill(self.pid, signal.SIGCONT)
+            os.kill(pid, signal.SIGCONT)
 
     def save(self, folder: pathlib.Path) -> None:
         """Switches it off and copies its data."""

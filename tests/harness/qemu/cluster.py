@@ -3,7 +3,6 @@
 import concurrent.futures
 import contextlib
 import dataclasses
-import os
 import pathlib
 import shutil
 from collections.abc import Callable, Iterable, Iterator
@@ -14,7 +13,9 @@ from tests.harness.devices import witness
 from tests.harness.qemu.disk import Disk
 from tests.harness.qemu.guest import FIRST_CARD, Guest, Witness
 from tests.harness.qemu.image import Image
-from tests.harness.uml.service_machines import PRELUDE, SECONDS
+from tests.harness.site import is_healthy_and_idle
+from tests.harness.uml.mirror_machines import are_whole
+from tests.harness.uml.service_machines import PRELUDE
 
 MAIL_DISK = Disk("mail", "scsi", 1, serial="mail")
 # The lab's addresses, and those in the manual.
@@ -55,6 +56,7 @@ def sudo(guest: Guest, command: str, code: int = 0) -> str:
 class Cluster(labs.Lab):
     """`with` makes the switch, and removes everything at its end. The guests are off until set_up() or restore()."""
 
+    nodes: list[Guest]
     node_class = Guest
 
     def __init__(self, name: str, work: str | pathlib.Path) -> None:
@@ -64,18 +66,9 @@ class Cluster(labs.Lab):
         self.witness = Witness(self)
         self.guests: list[Guest] = [*self.nodes, self.witness]
 
-    def create(self) -> None:
-        super().create()
-        # A restored guest remembers the hardware address.
-        labs.run("ip", "-n", self.switch, "link", "set", "br0", "address", "02:00:00:00:00:fe")
-
     def destroy(self) -> None:
         self.witness.kill()
         super().destroy()
-
-    def __exit__(self, *_: object) -> None:
-        if not os.environ.get("LAB_KEEP"):
-            self.destroy()
 
     def set_up(self) -> None:
         """Boots new guests, and follows the mail recipe and the README."""
@@ -132,15 +125,7 @@ class Cluster(labs.Lab):
 
     def is_ready(self) -> bool:
         """Whether the mirrors are whole, the witness would let either node go on, and the cluster is healthy and idle."""
-        if not all(copies and all(copy.is_whole for copy in copies.values()) for copies in map(Guest.copies, self.nodes)):
-            return False
-        status = self.nodes[0].status()
-        return (status.get("health") == "healthy" and not status["planned_actions"] and not status["pending_operations"]
-                and all(witness.is_at_rest(node.ask(witness.REPORT)) for node in self.nodes))
-
-    def wait_until_ready(self) -> None:
-        """The error shows the status."""
-        labs.wait_until(self.is_ready, SECONDS, lambda: f"the cluster is ready:\n{self.nodes[0].ask('systole status')}", 3)
+        return are_whole(self.nodes) and is_healthy_and_idle(self.nodes[0].status()) and witness.are_at_rest(self.nodes)
 
     @contextlib.contextmanager
     def logs_on_failure(self, folder: pathlib.Path) -> Iterator[None]:

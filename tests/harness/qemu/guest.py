@@ -3,13 +3,11 @@
 import contextlib
 import pathlib
 import shlex
-import subprocess
 import time
 from collections.abc import Iterator
 from typing import Any
 
 from tests.harness import lab as labs
-from tests.harness import processes
 from tests.harness.qemu import qmp
 from tests.harness.qemu.disk import SCSI_PCI_SLOT, DiskBay
 from tests.harness.uml import machines, mirror_machines
@@ -21,7 +19,7 @@ FIRST_CARD, SECOND_CARD, SHELL_CARD = CARDS = ("ens3", "ens4", "ens5")
 FAST_BOOT = "norandmaps mitigations=off cryptomgr.notests no_timer_check init_on_alloc=0"
 
 
-class Guest(mirror_machines.Machine):
+class Guest(mirror_machines.MirrorNode):
     """A node. Its folder has all of its state, so another process can control it too."""
 
     kind = "node"
@@ -90,13 +88,8 @@ class Guest(mirror_machines.Machine):
     def _launch(self, *options: str) -> None:
         self.make_network()
         self.make_disk()
-        with open(self.directory / "console.log", "ab") as log:
-            child = subprocess.Popen(  # pylint: disable=consider-using-with  # The lab waits for its children.
-                ["ip", "netns", "exec", self.lab.switch, *self.kernel_command(), *options], cwd=self.directory,
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-        self.lab.children.append(child)
-        self.pid_file.write_text(processes.mark(child.pid))
-        machines.prefer(child.pid)
+        machines.prefer(self.lab.launch(self.lab.hub.command(*self.kernel_command(), *options), self.directory / "console.log",
+                                        self.pid_file, cwd=self.directory))
         labs.wait_until(self._run_state, 60, lambda: f"QEMU starts: {self.console()[-1000:]}")
 
     def kill(self) -> None:

@@ -8,11 +8,9 @@ all nodes share /dev/ubdc.
 import os
 import pathlib
 import shutil
-import subprocess
 import sys
 
 from tests.harness import lab as labs
-from tests.harness import processes
 
 HERE = pathlib.Path(__file__).resolve().parent
 SERVER_NUMBERS = 10  # added to the numbers of servers
@@ -75,14 +73,9 @@ class Machine(labs.Node):
         self.make_disk()
         shutil.rmtree(self.directory / self.name, ignore_errors=True)
         processor = self.number % os.cpu_count()
-        with open(self.directory / "console.log", "ab") as log:
-            child = subprocess.Popen(
-                # A kernel that moves between processors is several times slower.
-                ["taskset", "-c", str(processor), "ip", "netns", "exec", self.lab.switch, "unshare", "--pid", "--fork",
-                 "--kill-child", *map(str, self.kernel_command())],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
-        self.lab.children.append(child)
-        self.pid_file.write_text(processes.mark(child.pid))
+        # A kernel that moves between processors is several times slower.
+        command = self.lab.hub.command("unshare", "--pid", "--fork", "--kill-child", *self.kernel_command())
+        self.lab.launch(["taskset", "-c", processor, *command], self.directory / "console.log", self.pid_file)
         # The kernel begins a session of its own.
         labs.wait_until(lambda: (pid := self.init_pid) and os.getsid(pid) == pid, 30, f"the kernel of {self.name} starts", 0.01)
         prefer(self.init_pid)
@@ -99,8 +92,7 @@ class Machine(labs.Node):
         """The host's command line that runs `words` on this node."""
         if self.init_pid is None:
             raise labs.LabError(f"{self.name} is off")
-        return ["ip", "netns", "exec", self.lab.switch, sys.executable, str(labs.HERE / "node_shell"), self.shell_address,
-                *map(str, words)]
+        return self.lab.hub.command(sys.executable, labs.HERE / "node_shell", self.shell_address, *words)
 
 
 class Server(Machine):
@@ -124,10 +116,11 @@ class Machines(labs.Lab):
     machines that are not in the cluster; a test starts them itself."""
 
     node_class = Machine
+    server_class = Server
 
     def __init__(self, name, kernel, disk, memory_mib=512, disk_mib=512, servers=0, **options):
         super().__init__(name, **options)
-        self.servers = [Server(self, number) for number in range(1, servers + 1)]
+        self.servers = [self.server_class(self, number) for number in range(1, servers + 1)]
         self.kernel = kernel
         self.disk = disk
         self.memory_mib = memory_mib

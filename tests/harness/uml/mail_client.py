@@ -12,21 +12,23 @@ import re
 import socket
 import sys
 import time
+from typing import Any
 
 # Reading every body takes too long on user-mode Linux. Older mails are looked up in the mailbox's index.
 WHOLE_MAILS = 500
 
 
-def connect(host):
+def connect(host: str) -> Any:
     """A dead server is noticed within about two seconds, but a slow one may take its time."""
     class Connection(imaplib.IMAP4):
         """It has these timeouts from its first byte on."""
 
-        def _create_socket(self, timeout):
-            link = socket.create_connection((host, imaplib.IMAP4_PORT), 2)
+        def _create_socket(self, timeout: float | None) -> socket.socket:
+            link = socket.create_connection((host, self.port), 2)
             link.settimeout(timeout)
             link.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-            for option, value in ((socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_USER_TIMEOUT, 2000)):
+            user_timeout = socket.TCP_USER_TIMEOUT  # type: ignore[attr-defined]  # The stubs of mypy 1.0 lack it.
+            for option, value in ((socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (user_timeout, 2000)):
                 link.setsockopt(socket.IPPROTO_TCP, option, value)
             return link
 
@@ -35,7 +37,7 @@ def connect(host):
     return connection
 
 
-def write(host, path, pause):
+def write(host: str, path: str, pause: str) -> None:
     """Runs until it is killed."""
     numbers = itertools.count(random.getrandbits(62))
     with open(path, "a", buffering=1, encoding="ascii") as notes:
@@ -49,7 +51,7 @@ def write(host, path, pause):
             time.sleep(float(pause))
 
 
-def read(host):
+def read(host: str) -> None:
     """One number on each line."""
     connection = connect(host)
     older = max(int(connection.select(readonly=True)[1][0]) - WHOLE_MAILS, 0)
@@ -59,4 +61,5 @@ def read(host):
 
 
 if __name__ == "__main__":
-    {"write": write, "read": read}[sys.argv[2]](sys.argv[1], *sys.argv[3:])
+    ACTIONS: dict[str, Any] = {"write": write, "read": read}
+    ACTIONS[sys.argv[2]](sys.argv[1], *sys.argv[3:])

@@ -5,19 +5,21 @@ import subprocess
 import time
 
 from tests.harness import lab as labs
+from tests.harness.site import SECONDS
 from tests.harness.uml import mirror_network
-from tests.harness.uml.mirror_site import DB, SECONDS, Mirror, Site
+from tests.harness.uml.mirror_site import DB, Mirror, MirrorSite
 from tests.harness.uml.service_machines import SqlClient
 
 PAUSE_SECONDS = 0.25
 
 
-class Clients(contextlib.AbstractContextManager):
+class Clients(contextlib.AbstractContextManager["Clients"]):
     """Two clients of one mirror's database. They commit until stop(), or the end of a `with`."""
 
-    def __init__(self, site: Site, mirror: Mirror = DB, kind: type[SqlClient] = SqlClient, pause: float = PAUSE_SECONDS) -> None:
+    def __init__(self, site: MirrorSite, mirror: Mirror = DB, kind: type[SqlClient] = SqlClient,
+                 pause: float = PAUSE_SECONDS) -> None:
         self.mirror = mirror
-        self.sides = {node.name: kind(site.lab, mirror.address, pause, mirror_network.side_of(node)) for node in site.nodes}
+        self.sides = {node.name: kind(site, mirror.address, pause, mirror_network.side_of(node)) for node in site.nodes}
 
     def times(self, side: str | None = None) -> list[float]:
         """When the client on a node's side, or either client, got an acknowledgement, on the monotonic clock."""

@@ -2,18 +2,16 @@
 
 import contextlib
 import dataclasses
-import json
 import os
 import pathlib
 import re
 import shutil
 import signal
-import subprocess
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Iterable, Iterator
+from typing import Self
 
 from tests.harness import lab as labs
-from tests.harness.uml import machines, systemd_machines
+from tests.harness.uml.systemd_machines import SystemdNode
 
 HARDWARE = pathlib.Path(__file__).with_name("mirror_hardware.sh")
 MANAGEMENT_NETWORK = "10.98.0"
@@ -21,8 +19,6 @@ MANAGEMENT_NETWORK = "10.98.0"
 DATA_MIB = 320
 SECTORS_PER_MIB = 2048
 PROMOTION = "role( Secondary -> Primary )"  # in the kernel's log
-
-Status = dict[str, Any]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,11 +41,14 @@ class Copy:
 def parse_copies(text: str) -> dict[int, Copy]:
     """The configured devices in the text of /proc/drbd, by minor number."""
     found = re.findall(r"(\d+): cs:(\w+) ro:(\w+)/\w+ ds:(\w+)/(\w+) . ([rs]).*\n.* oos:(\d+)", text)
-    return {int(minor): Copy(*states, flag == "s", int(kib)) for minor, *states, flag, kib in found}
+    return {int(minor): Copy(connection, role, disk, peer_disk, flag == "s", int(kib))
+            for minor, connection, role, disk, peer_disk, flag, kib in found}
 
 
-class Machine(systemd_machines.Machine):
+class MirrorNode(SystemdNode):
     """A node. Its shell has a network of its own, and so works during each fault of the cluster's network."""
+
+    answer_seconds = 20
 
     def __init__(self, lab: labs.Lab, number: int) -> None:
         super().__init__(lab, number)
@@ -62,13 +61,12 @@ class Machine(systemd_machines.Machine):
         return f"{MANAGEMENT_NETWORK}.{self.number}"
 
     @property
-    def peer(self) -> "Machine":
+    def peer(self) -> Self:
         """The other node."""
         return next(node for node in self.lab.nodes if node is not self)
 
     @property
     def is_running(self) -> bool:
-        """Whether it is on and not paused. It may still be booting."""
         return self.unshare_pid not in (None, self.paused_boot)
 
     def make_disk(self) -> None:
@@ -111,13 +109,6 @@ class Machine(systemd_machines.Machine):
                 os.kill(self.init_pid, signal.SIGCONT)
             self.paused_boot = None
 
-    def ask(self, *words: str, timeout: float = 20) -> str:
-        """The output of a command, whatever its exit status. Unlike run(), it raises no error if the machine is silent."""
-        try:
-            return self.run(*words, check=False, timeout=timeout).stdout if self.is_running else ""
-        except (labs.LabError, subprocess.TimeoutExpired):
-            return ""
-
     def has_started_cluster(self) -> bool:
         """Whether the boot has come as far as the cluster manager. This is much cheaper than systemctl."""
         return "invocation:pacemaker.service" in self.ask("ls", "/run/systemd/units")
@@ -126,20 +117,12 @@ class Machine(systemd_machines.Machine):
         """DRBD's devices by minor number. It is empty if the machine does not answer."""
         return parse_copies(self.ask("cat", "/proc/drbd", timeout=8))
 
-    def status(self) -> Status:
-        """The JSON of `systole status`. It is empty if the machine does not answer."""
-        try:
-            return json.loads(self.ask("systole", "status", "--output-as=json"))
-        except ValueError:
-            return {}
-
     def journal(self) -> str:
         """The journal of all boots with the kernel's messages, also while the machine is off."""
         path = self.directory / "journal.log"
         return path.read_text(errors="replace") if path.exists() else ""
 
 
-class Machines(machines.Machines):
-    """The lab of a mirror site."""
-
-    node_class = Machine
+def are_whole(nodes: Iterable[MirrorNode]) -> bool:
+    """Whether the kernels say that all copies are connected and current."""
+    return all(copies and all(copy.is_whole for copy in copies.values()) for copies in map(MirrorNode.copies, nodes))

@@ -1,6 +1,6 @@
 """Two machines with kernels of their own that run PostgreSQL on a mirrored disk.
 
-    with Site.of_this_run() as site:
+    with MirrorSite.of_this_run() as site:
         site.set_up()
         primary, standby = site.roles()
         with mirror_clients.Clients(site) as clients:
@@ -9,21 +9,21 @@
                 clients.wait_for_commits()
             assert not clients.lost()
 
-The faults are in mirror_machines.py (power), mirror_network.py and mirror_disks.py. A site runs until destroy() or the end of
-its `with`, and Site.open() finds it from another process. With LAB_KEEP=1 it outlives the `with` too.
+The faults are in mirror_machines.py (power), mirror_network.py and mirror_disks.py. A site runs until the end of its
+`with`, and MirrorSite.load() finds it from another process. With LAB_KEEP=1 it outlives the `with` too.
 """
 
-import contextlib
 import dataclasses
-import os
 import pathlib
 import shutil
+from typing import Any
 
 from tests.harness import lab as labs
-from tests.harness.devices import witness
-from tests.harness.uml import image, mirror_network, systemd_machines
-from tests.harness.uml.mirror_machines import Machine, Machines, Status
-from tests.harness.uml.service_machines import SECONDS, YES
+from tests.harness.devices import ipmi, witness
+from tests.harness.site import SECONDS, YES
+from tests.harness.uml import image, mirror_network
+from tests.harness.uml.mirror_machines import MirrorNode, are_whole
+from tests.harness.uml.systemd_machines import SystemdLab
 
 KIND = "lab-services"
 DISK_FILES = ("system.cow", "own.img", "second.img", "sectors")
@@ -53,12 +53,11 @@ DB = Mirror("db", 0, "/dev/sdb", "/var/lib/postgresql", "10.99.0.100", "postgres
 SECOND = Mirror("second", 1, "/dev/sdc", "/srv/second", "10.99.0.101", "postgresql@15-second")
 MAIL = Mirror("mail", 1, "/dev/sdc", "/srv/mail", "10.99.0.101", "cyrus-imapd")
 
-# The log of PostgreSQL must fit the small disk, and DRBD must not report the installation to its makers.
+# The log of PostgreSQL must fit the small disk.
 CONFIGURE = f"""
 printf '%s\\n' "listen_addresses = '{DB.address}'" max_wal_size=64MB min_wal_size=32MB ssl=off \\
     >/etc/postgresql/15/main/conf.d/lab.conf
 echo 'host all all 10.99.0.0/24 trust' >>/etc/postgresql/15/main/pg_hba.conf
-sed -i '/usage-count/s/yes/no/' /etc/drbd.d/global_common.conf
 """
 CREATE_DATABASE = """
 printf '%s\\n' 'CREATE USER shop' 'CREATE DATABASE shop OWNER shop STRATEGY file_copy' |
@@ -87,68 +86,78 @@ def copy_disks(source: pathlib.Path, target: pathlib.Path) -> None:
     labs.run("cp", "--sparse=always", *(source / name for name in DISK_FILES), target, timeout=SECONDS)
 
 
-class Site(contextlib.AbstractContextManager):
-    """Sites with different names can run side by side."""
+class MirrorSite(SystemdLab):
+    """Its machines are off until boot(), set_up() or restore(). Sites with different names can run side by side."""
 
-    def __init__(self, lab: Machines) -> None:
-        self.lab = lab
-        self.nodes: list[Machine] = lab.nodes
-        self.witness = witness.Witness(lab)
+    nodes: list[MirrorNode]
+    node_class = MirrorNode
+    server_count = 0
+    kind = KIND
+
+    def __init__(self, *arguments: Any, **options: Any) -> None:
+        super().__init__(*arguments, **options)
+        self.witness = witness.Witness(self)
         self.has_power_device = True
         self.power_device_command = "systole fence add netns socket=/power.socket node1=node1 node2=node2"
 
-    @classmethod
-    def create(cls, name: str, made: image.Image, stage: pathlib.Path | None = None) -> "Site":
-        """A site whose machines are off until set_up() or restore(). It replaces any site of that name."""
-        site = cls(Machines(name, made.kernel, made.disk, memory_mib=768, count=2, stage=stage and stage.resolve()))
-        site.destroy()
-        site.lab.create()
-        mirror_network.create(site.lab)
-        return site
-
-    @classmethod
-    def of_this_run(cls) -> "Site":
-        """Like create(), with the name and the packages or tree that tests/system/lab/run.py was given."""
-        stage = os.environ["LAB_STAGE"]
-        return cls.create(os.environ["LAB_NAME"], image.of_this_run(KIND), pathlib.Path(stage) if stage else None)
-
-    @classmethod
-    def open(cls, name: str) -> "Site":
-        """The running site of that name. Raises LabError if there is none."""
-        return cls(Machines.load(name))
+    def create(self) -> None:
+        super().create()
+        mirror_network.create(self)
 
     def destroy(self) -> None:
-        """Removes the machines with their disks and logs."""
         self.witness.destroy()
-        mirror_network.destroy(self.lab)
-        self.lab.destroy()
+        for node in self.nodes:
+            mirror_network.side_of(node).kill()
+        super().destroy()
 
-    def __exit__(self, *_: object) -> None:
-        if not os.environ.get("LAB_KEEP"):
-            self.destroy()
+    def add_ipmi(self) -> None:
+        """Makes the ipmi_sim of the machines' image their power device. It runs at the switch."""
+        usr = pathlib.Path(self.kernel).parents[1]
+        libraries = ":".join(map(str, usr.glob("lib/*-linux-gnu")))
+        addresses = {node.name: mirror_network.ipmi_address(node) for node in self.nodes}
+        chassis = ipmi.chassis(image.FENCE_AGENT, self.directory / "power/socket", answers_first=True)
+        ipmi.start_simulators(self.hub, self.bridge, addresses, chassis, folder=self.directory / "ipmi",
+                              program=("env", f"LD_LIBRARY_PATH={libraries}", usr / "bin/ipmi_sim"))
+        plugs = " ".join(f"{name}={address}" for name, address in addresses.items())
+        self.power_device_command = (f"echo {ipmi.PASSWORD} >/root/password && systole fence add ipmilan {plugs}"
+                                     f" username={ipmi.USER} cipher=3 --password-file /root/password")
 
     def add_witness(self, has_power_device: bool = False) -> None:
         """Starts a witness for set_up() or restore()."""
         self.has_power_device = has_power_device
         self.witness.create()
-        for node in self.nodes if self.lab.stage else []:
+        for node in self.nodes if self.stage else []:
             (node.directory / "units").mkdir(parents=True)
             for unit in WITNESS_UNITS:
                 shutil.copy(labs.SOURCE / f"packaging/debian/systole.{unit}", node.directory / "units" / unit)
 
-    def set_up(self, cluster_options: str = "") -> None:
-        """Boots new machines, runs the commands of the recipe, and waits until the site is ready."""
-        systemd_machines.boot(self.nodes)
+    def boot(self, with_server: bool = True) -> None:
+        super().boot(with_server)
         for node in self.nodes:
-            node.run("sh", "-ec", CONFIGURE)
+            # DRBD must not report the installation to its makers.
+            node.run("sed -i '/usage-count/s/yes/no/' /etc/drbd.d/global_common.conf")
+
+    def create_cluster(self, options: str) -> None:
+        """Makes a cluster of the running nodes."""
         members = " ".join(f"{node.name}={node.address}" for node in self.nodes)
-        for command in (CREATE_DATABASE, f"systole cluster create {members} {cluster_options}",
-                        f"systole set defaults resource-stickiness=100 timeout=60s {YES}"):
-            self.nodes[0].run(command, timeout=SECONDS)
+        self.nodes[0].run(f"systole cluster create {members} {options}", timeout=SECONDS)
+
+    def add_fence_devices(self) -> None:
+        """Adds the witness, the power device, or both to the cluster."""
         if self.witness.exists:
             self.nodes[0].run(f"systole fence add witness {self.witness.url} --yes", timeout=SECONDS)
         if self.has_power_device:
             self.nodes[0].run(f"{self.power_device_command} {YES}", timeout=SECONDS)
+
+    def set_up(self, cluster_options: str = "") -> None:
+        """Boots new machines, runs the commands of the recipe, and waits until the site is ready."""
+        self.boot()
+        for node in self.nodes:
+            node.run("sh", "-ec", CONFIGURE)
+        self.nodes[0].run(CREATE_DATABASE, timeout=SECONDS)
+        self.create_cluster(cluster_options)
+        self.nodes[0].run(f"systole set defaults resource-stickiness=100 timeout=60s {YES}", timeout=SECONDS)
+        self.add_fence_devices()
         self._add(DB)
 
     def add_second_mirror(self) -> None:
@@ -165,7 +174,7 @@ class Site(contextlib.AbstractContextManager):
             node.run("sync")
         self.wait_until_ready()
 
-    def save(self, folder: pathlib.Path) -> None:
+    def save_disks(self, folder: pathlib.Path) -> None:
         """Stops the cluster, switches the machines off and copies their disks. The copy is valid until the image changes."""
         self.nodes[0].run("systole cluster stop --all --yes", timeout=SECONDS)
         for node in self.nodes:
@@ -183,53 +192,38 @@ class Site(contextlib.AbstractContextManager):
             copy_disks(folder / node.name, node.directory)
         if self.witness.exists:
             self.witness.restore(folder / "witness")
-        self.lab.start()
+        self.start()
         self.wait_until_ready()
 
     def set_power_off_seconds(self, seconds: float) -> None:
         """From now on, a fenced machine runs for this long before it goes off."""
-        (self.lab.directory / "power/off-seconds").write_text(str(seconds))
+        (self.directory / "power/off-seconds").write_text(str(seconds))
 
     def fencings(self) -> list[str]:
         """The target of each fencing so far, also if it was off already."""
-        lines = map(str.split, (self.lab.directory / "power.log").read_text().splitlines())
+        lines = map(str.split, (self.directory / "power.log").read_text().splitlines())
         return [words[2] for words in lines if words[1:2] == ["off"]]
 
-    def roles(self, mirror: Mirror = DB) -> tuple[Machine, Machine]:
+    def roles(self, mirror: Mirror = DB) -> tuple[MirrorNode, MirrorNode]:
         """The primary and the other node, according to the kernels. Raises LabError if there is no primary."""
         for node in self.nodes:
             if (copy := node.copies().get(mirror.minor)) and copy.role == "Primary":
                 return node, node.peer
         raise labs.LabError(f"the mirror {mirror.name} has no primary")
 
-    def place(self, node: Machine, mirror: Mirror = DB) -> None:
+    def place(self, node: MirrorNode, mirror: Mirror = DB) -> None:
         """Moves a service to this node, unless it is there."""
         if self.roles(mirror)[0] is not node:
             node.run(f"systole move {mirror.name} {node.name} {YES}", timeout=SECONDS)
             self.wait_until_ready()
 
-    def status_on(self, node: Machine) -> Status:
-        """The JSON of `systole status`; empty if the node does not answer."""
-        return node.status()
-
-    def status(self) -> Status:
-        """The JSON of `systole status` on the first node that has one; otherwise empty."""
-        return next((status for status in map(self.status_on, self.nodes) if "health" in status), {})
-
     def is_whole(self) -> bool:
         """Whether both kernels say that all copies are connected and current."""
-        return all(copies and all(copy.is_whole for copy in copies.values()) for copies in map(Machine.copies, self.nodes))
+        return are_whole(self.nodes)
 
     def are_guards_at_rest(self) -> bool:
         """Whether either node could go on alone with the witness, if there is one."""
-        return not self.witness.exists or all(witness.is_at_rest(node.ask(witness.REPORT)) for node in self.nodes)
+        return not self.witness.exists or witness.are_at_rest(self.nodes)
 
     def is_ready(self) -> bool:
-        """Whether the mirrors are whole, and the cluster is healthy and idle."""
-        status = self.status() if self.is_whole() and self.are_guards_at_rest() else {}
-        return status.get("health") == "healthy" and not status["planned_actions"] and not status["pending_operations"]
-
-    def wait_until_ready(self, seconds: float = SECONDS) -> None:
-        """The error shows the problems of the cluster."""
-        labs.wait_until(self.is_ready, seconds,
-                        lambda: f"the site is ready: {[each['message'] for each in self.status().get('problems', [])]}", 2)
+        return self.is_whole() and self.are_guards_at_rest() and super().is_ready()

@@ -1,7 +1,5 @@
 """Two new machines with kernels of their own, systemd, sshd and two blank disks, and the base class of the tests on them."""
 
-import json
-import os
 import pathlib
 import re
 import subprocess
@@ -11,10 +9,9 @@ from collections.abc import Callable
 
 from tests.harness import lab as labs
 from tests.harness import recipe
-from tests.harness.uml import systemd_machines
+from tests.harness.site import SECONDS
+from tests.harness.uml.systemd_machines import SystemdLab
 
-SECONDS = 300
-YES = "--yes --allow-interruption"
 CLIENT = pathlib.Path(__file__).with_name("sql_client.py")
 COMMIT = re.compile(r"(\d+) (\S+)\n")
 # The disk has all packages, with their units disabled. Installing one starts its unit, as on Debian.
@@ -43,7 +40,7 @@ systole() {
 SUBSTITUTIONS = ((r"ipmilan node1=\S+ node2=\S+ username=\S+", "netns socket=/power.socket node1=node1 node2=node2"),)
 
 
-class Machines(systemd_machines.Machines):
+class ServiceLab(SystemdLab):
     """The server is a client of the services, or runs etcd."""
 
     kind = "lab-services"
@@ -70,9 +67,9 @@ class SqlClient:
 
     program = CLIENT
 
-    def __init__(self, lab: labs.Lab, hosts: str, pause: float = 0.1, netns: str | None = None) -> None:
+    def __init__(self, lab: labs.Lab, hosts: str, pause: float = 0.1, host: labs.NetworkHost | None = None) -> None:
         # Debian's Python has the module for PostgreSQL.
-        self.command = ["ip", "netns", "exec", netns or lab.switch, "/usr/bin/python3", str(self.program), hosts]
+        self.command = (host or lab.hub).command("/usr/bin/python3", self.program, hosts)
         self.notes = lab.directory / f"commits-{time.monotonic_ns()}"
         self.notes.touch()
         self._parsed: tuple[int, list[tuple[str, float]]] = 0, []
@@ -126,53 +123,32 @@ class MailClient(SqlClient):
 class ServiceTest(unittest.TestCase):
     """Each class has new machines, on which the first two commands of the recipes have run."""
 
-    lab: Machines
-    machines_class = Machines
+    lab: ServiceLab
+    kind = ServiceLab.kind
     has_client = False
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.lab = cls.machines_class()
-        if not os.environ.get("LAB_KEEP"):
-            cls.addClassCleanup(cls.lab.destroy)
-        cls.lab.create()
+        cls.lab = cls.enterClassContext(ServiceLab.of_this_run(cls.kind))
         cls.lab.boot(cls.has_client)
         cls.lab.follow("README.md")
 
     def exits(self, code: int, command: str, *texts: str, node: int = 0) -> str:
         """Runs a command without the answers of PRELUDE, and checks its exit status and output."""
-        done = self.lab.nodes[node].run("sh", "-c", command, timeout=3 * SECONDS, check=False)
-        self.assertEqual(done.returncode, code, f"{command}\n{done.stdout}")
-        for text in texts:
-            self.assertIn(text, done.stdout, command)
-        return str(done.stdout)
-
-    def status(self) -> dict:  # type: ignore[type-arg]
-        """The JSON of `systole status` on a node that answers; empty if none does."""
-        for node in self.lab.nodes:
-            output = node.run("systole status --output-as=json", check=False).stdout if node.init_pid else ""
-            if output.startswith("{"):
-                return dict(json.loads(output))
-        return {}
+        return self.lab.nodes[node].expect_exit(command, code, *texts, timeout=3 * SECONDS)
 
     def wait(self, condition: Callable[[], object], what: str) -> None:
         """The error shows the problems of the cluster."""
-        labs.wait_until(condition, SECONDS,
-                        lambda: f"{what}: {[each['message'] for each in self.status().get('problems', [])]}", 2)
+        self.lab.wait(condition, what)
 
     def wait_healthy(self) -> None:
         """Waits until both nodes are online and every copy is current."""
-        def is_healthy() -> bool:
-            status = self.status()
-            return status.get("health") == "healthy" and not status["planned_actions"] and not status["pending_operations"]
-        self.wait(is_healthy, "the cluster is healthy")
+        self.lab.wait_until_ready()
 
     def roles(self, address: str) -> list[labs.Node]:
         """The node whose kernel has the address, and the other node."""
-        def has_it(node: labs.Node) -> bool:
-            return bool(node.init_pid) and f" {address}/" in node.run("ip -oneline address", check=False).stdout
-        self.wait(lambda: any(map(has_it, self.lab.nodes)), f"a node has {address}")
-        return sorted(self.lab.nodes, key=has_it, reverse=True)
+        holders = self.lab.wait(lambda: self.lab.nodes_with(address), f"a node has {address}")
+        return sorted(self.lab.nodes, key=lambda node: node not in holders)
 
     def cut_power(self, node: labs.Node) -> None:
         """The fencing switches the machine on again."""

@@ -9,11 +9,12 @@ import itertools
 import random
 import sys
 import time
+from typing import Any
 
 import psycopg2
 
 
-def connect(hosts):
+def connect(hosts: str) -> Any:
     """A dead server is noticed within about two seconds."""
     connection = psycopg2.connect(host=hosts, dbname="shop", user="shop", password="secret", target_session_attrs="read-write",
                                   sslmode="disable", connect_timeout=2, tcp_user_timeout=2000, keepalives_idle=1,
@@ -22,7 +23,7 @@ def connect(hosts):
     return connection
 
 
-def write(hosts, path, pause):
+def write(hosts: str, path: str, pause: float) -> None:
     """Runs until it is killed."""
     # Clients that start at the same time must not use the same numbers.
     numbers = itertools.count(random.getrandbits(62))
@@ -40,7 +41,7 @@ def write(hosts, path, pause):
             time.sleep(max(pause, 0.1))
 
 
-def read(hosts):
+def read(hosts: str) -> None:
     """One number on each line."""
     cursor = connect(hosts).cursor()
     cursor.execute("SELECT number FROM numbers")

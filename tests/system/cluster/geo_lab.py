@@ -5,7 +5,7 @@ from tests.harness import lab as labs
 BOOT_SECONDS = 120
 
 
-class Machine(labs.Node):
+class RoutedNode(labs.Node):
     """A node with the manual's address, a default route and sshd."""
 
     def __init__(self, lab, number):
@@ -35,11 +35,11 @@ class Location(labs.Lab):
         super().__init__(f"{name}-{number}", count=2, **options)
         self.number = number
         self.subnet = f"10.{number}.0"
-        self.nodes = [Machine(self, each) for each in (1, 2)]
+        self.nodes = [RoutedNode(self, each) for each in (1, 2)]
 
     def create(self):
         super().create()
-        labs.run("ip", "netns", "exec", self.switch, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward")
+        self.forward(True)
 
     def connect(self, site):
         """Links a site to this location, which routes between all sites that are linked to it."""

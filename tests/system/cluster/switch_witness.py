@@ -1,14 +1,10 @@
 """A real etcd at the switch of a lab. The nodes have neither ssh nor systemd, so a script keeps their guards running."""
 
-import contextlib
-import os
-import pathlib
-import subprocess
-
 from tests.harness import lab as labs
+from tests.harness.devices import witness
+from tests.harness.devices.witness import GUARD
 
-ETCD = pathlib.Path(__file__).resolve().parents[3] / "build/etcd-server/usr/bin/etcd"
-GUARD = "/usr/lib/pacemaker/systole-guard"
+ETCD = labs.SOURCE / "build/etcd-server/usr/bin/etcd"
 START_GUARD = """if mkdir /run/guard-started; then
     mkdir -p /etc/systole /var/lib/systole /srv/etc/witness /srv/state
     mount --bind /srv/etc /etc/systole
@@ -21,22 +17,14 @@ fi
 
 def url_of(lab):
     """Where the nodes reach the witness."""
-    return f"http://{lab.subnet}.254:2379"
+    return witness.url_at(f"{lab.subnet}.254")
 
 
-@contextlib.contextmanager
-def running(lab):
-    """Yields the process of etcd. The nodes of an OperatedLab start their guards from the next boot on."""
-    url = url_of(lab)
+def start(lab):
+    """Starts etcd. The nodes of an OperatedLab start their guards from the next boot on."""
     for node in lab.nodes:
-        node.install("before-manager", START_GUARD.format(url=url, guard=GUARD))
-    command = ["ip", "netns", "exec", lab.switch, ETCD, "--data-dir", lab.directory / "etcd", "--listen-client-urls", url,
-               "--advertise-client-urls", url]
-    with subprocess.Popen(command, stderr=subprocess.DEVNULL, env={"PATH": os.environ["PATH"]}) as etcd:
-        try:
-            yield etcd
-        finally:
-            etcd.kill()
+        node.install("before-manager", START_GUARD.format(url=url_of(lab), guard=GUARD))
+    witness.start_etcd(lab.hub, ETCD, f"{lab.subnet}.254", lab.directory / "etcd")
 
 
 def enable(node):

@@ -1,8 +1,6 @@
 """Two nodes with Debian's corosync-qdevice, and corosync-qnetd at the lab's switch."""
 
-import subprocess
-
-from tests.harness import lab as labs
+from tests.harness.devices import quorum_server
 from tests.harness.operated import OperatedTest
 
 QUORUM = """\
@@ -32,15 +30,7 @@ class QuorumDevice(OperatedTest):
 
     def setUp(self):
         super().setUp()
-        directory = self.lab.directory
-        with open(directory / "qnetd.log", "wb") as log:
-            # pylint: disable-next=consider-using-with
-            self.lab.children.append(subprocess.Popen(
-                ["ip", "netns", "exec", self.lab.switch, "corosync-qnetd", "-f", "-4", "-s", "off", "-l", "10.99.0.254",
-                 "-S", f"lock_file={directory}/qnetd.pid,local_socket_file={directory}/qnetd.sock"],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log))
-        self.addCleanup(self.lab.children[-1].terminate)
-        labs.wait_until((directory / "qnetd.sock").exists, 30, "corosync-qnetd listens")
+        quorum_server.start(self.lab)
         for node in self.lab.nodes:
             node.install("before-manager", START_DEVICE)
 

@@ -1,12 +1,12 @@
 """Each test asks `systole what-if` about a failure, causes it, and compares the real cluster with the prediction."""
 
 import json
-import subprocess
 
 import jsonschema
 
 from tests.harness import lab as labs
-from tests.harness.cluster import SETTLE_SECONDS, configuration, dummy
+from tests.harness.cluster import configuration, dummy
+from tests.harness.devices import quorum_server
 from tests.harness.operated import OPTIONS, OperatedTest
 from tests.system.cluster.test_quorum_device import QUORUM as QUORUM_DEVICE
 from tests.system.cluster.test_quorum_device import START_DEVICE
@@ -255,14 +255,7 @@ class WhatIfQuorumDevice(WhatIfTest):
 
     def test_the_tie_breaker_fails(self):
         """The device gives its vote to the survivor."""
-        directory = self.lab.directory
-        # pylint: disable-next=consider-using-with
-        self.lab.children.append(subprocess.Popen(
-            ["ip", "netns", "exec", self.lab.switch, "corosync-qnetd", "-f", "-4", "-s", "off", "-l", "10.99.0.254",
-             "-S", f"lock_file={directory}/qnetd.pid,local_socket_file={directory}/qnetd.sock"],
-            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-        self.addCleanup(self.lab.children[-1].terminate)
-        labs.wait_until((directory / "qnetd.sock").exists, SETTLE_SECONDS, "corosync-qnetd listens")
+        quorum_server.start(self.lab)
         for node in self.lab.nodes:
             node.install("before-manager", START_DEVICE)
         self.form_with(dummy("service"), location("service", "node1", 100))

@@ -1,14 +1,13 @@
 """Two nodes with a real etcd as their only fence device, judged by the nodes' kernels."""
 
-import contextlib
 import os
 import time
 import unittest
 
 from tests.harness import lab as labs
+from tests.harness.devices.witness import DAEMON, GUARD
 from tests.harness.operated import OperatedTest
 from tests.system.cluster import switch_witness
-from tests.system.cluster.switch_witness import GUARD
 
 LONG = unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
 STATE = "/run/resource-agents/Dummy-program.state"
@@ -30,7 +29,7 @@ class Witness(OperatedTest):
     def setUp(self):
         super().setUp()
         self.address = f"{self.lab.subnet}.100"
-        self.etcd = self.enterContext(switch_witness.running(self.lab))
+        switch_witness.start(self.lab)
         self.first, self.second = self.lab.nodes
         for node in self.lab.nodes:
             node.boot()
@@ -42,10 +41,7 @@ class Witness(OperatedTest):
 
     def holders(self):
         """The nodes whose kernels have the address. There must never be two."""
-        found = []
-        for node in self.lab.nodes:
-            with contextlib.suppress(labs.LabError):  # The node is off, or resets itself just now.
-                found += [node] if node.succeeds(f"ip address | grep -q {self.address}/") else []
+        found = self.lab.nodes_with(self.address)
         self.assertLess(len(found), 2)
         return found
 
@@ -72,7 +68,7 @@ class Witness(OperatedTest):
 
     def kill_witness(self):
         """Returns when the status has noticed."""
-        self.etcd.kill()
+        self.lab.hub.stop_daemon(DAEMON)
         self.status_becomes(self.first, lambda text: "the witness does not answer" in text)
 
     def test_a_switch_restart_holds_the_service_and_a_pulled_cable_moves_it(self):

@@ -5,17 +5,17 @@ import unittest
 from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.uml.mirror_clients import Clients
-from tests.harness.uml.mirror_site import SECONDS, Site
+from tests.harness.uml.mirror_site import SECONDS, MirrorSite
 
 
 class MirrorTest(unittest.TestCase):
     """Each class has new machines. After each test, the cluster must become healthy by itself and have every commit."""
 
-    site: Site
+    site: MirrorSite
 
     @classmethod
     def setUpClass(cls):
-        cls.site = cls.enterClassContext(Site.of_this_run())
+        cls.site = cls.enterClassContext(MirrorSite.of_this_run())
         cls.site.set_up("--tolerate 6s")
 
     def setUp(self):
@@ -33,12 +33,7 @@ class MirrorTest(unittest.TestCase):
 
     def systole(self, node, arguments, *texts, code=0):
         """Runs a command, checks its exit status and output, and returns the output."""
-        done = node.run(f"systole {arguments}", timeout=SECONDS, check=False)
-        print(f"{node.name}# systole {arguments}\n{done.stdout}", flush=True)
-        self.assertEqual(done.returncode, code, f"{arguments}\n{done.stdout}")
-        for text in texts:
-            self.assertIn(text, done.stdout)
-        return done.stdout
+        return node.expect_exit(f"systole {arguments}", code, *texts, timeout=SECONDS)
 
     def compare(self, example, output):
         """The manual calls the first primary node1."""

@@ -8,7 +8,8 @@ import re
 
 from tests.harness import examples
 from tests.harness import lab as labs
-from tests.harness.uml.service_machines import SECONDS, YES, Machines, ServiceTest
+from tests.harness.site import SECONDS, YES
+from tests.harness.uml.service_machines import ServiceTest
 
 ADDRESS = "10.99.0.120"
 CURL = "curl --silent --show-error --fail --max-time 20"
@@ -73,16 +74,10 @@ METRICS = Application(
     "", "promtool query instant http://$HOST:9090 'count_over_time(sales[2y])' | cut -d' ' -f3")
 
 
-class ApplicationMachines(Machines):
-    """They have the applications and their clients."""
-
-    kind = "lab-applications"
-
-
 class ApplicationTest(ServiceTest):
     """Each test uses the service app and the disk /dev/sdb, which the one before has left behind."""
 
-    machines_class = ApplicationMachines
+    kind = "lab-applications"
     has_client = True
     written = 0
 
@@ -231,7 +226,7 @@ class DirectoriesAndFailures(ApplicationTest):
         self.fill("/srv/letters")
         change = f"systole service change app --mirror /srv/letters {YES}"
         self.exits(0, f"{change} >/run/output 2>&1 & until grep -q ^Copying /run/output; do sleep 0.1; done; kill -KILL $!")
-        self.assertNotEqual(self.status()["health"], "healthy")
+        self.assertNotEqual(self.lab.status()["health"], "healthy")
         self.exits(0, "systole status; grep first /srv/letters/letter", "banned by a command")
         self.exits(0, change)
         self.exits(0, change, "No changes")

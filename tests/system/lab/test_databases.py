@@ -7,7 +7,8 @@ import time
 from tests.harness import lab as labs
 from tests.harness import readiness, recipe
 from tests.harness.recipe import ADDRESS
-from tests.harness.uml.service_machines import SECONDS, YES, ServiceTest, SqlClient
+from tests.harness.site import SECONDS, YES
+from tests.harness.uml.service_machines import ServiceTest, SqlClient
 
 PSQL = "cd / && runuser -u postgres -- psql --no-align --tuples-only shop --command"
 ADD = f"systole service add db --mirror /dev/sdb,/var/lib/postgresql --address {ADDRESS} --unit postgresql@15-main {YES}"
@@ -25,7 +26,7 @@ class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # The
 
     def copy_of(self, node):
         """The state of a node's copy in the status."""
-        return next((each["state"] for each in self.status().get("mirror_copies", []) if each["node"] == node.name), None)
+        return next((each["state"] for each in self.lab.status().get("mirror_copies", []) if each["node"] == node.name), None)
 
     def assert_whole(self):
         """The cluster becomes healthy without a command, and has every commit."""

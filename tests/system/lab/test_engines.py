@@ -1,9 +1,8 @@
 """A Compose project and a guest of libvirt on real mirrors."""
 
-import base64
-
 from tests.harness import lab as labs
-from tests.harness.uml.service_machines import SECONDS, YES, Machines, ServiceTest
+from tests.harness.site import SECONDS, YES
+from tests.harness.uml.service_machines import ServiceTest
 from tests.system.package import guests
 
 PROJECT = """\
@@ -22,20 +21,10 @@ FIRST = f"--prefer node1 {YES}"
 DOCKER_SETTINGS = '{"iptables": false, "bridge": "none", "storage-driver": "vfs"}'
 
 
-class EngineMachines(Machines):
-    """They have Docker and libvirt."""
-
-    kind = "lab-engines"
-
-
 class EnginesOnMirrors(ServiceTest):
     """Each service runs on node1 with local data, before one command gives it to the cluster."""
 
-    machines_class = EngineMachines
-
-    def put(self, path: str, content: bytes) -> None:
-        """Creates a file on node1."""
-        self.exits(0, f"echo {base64.b64encode(content).decode()} | base64 --decode | install -D -m 644 /dev/stdin {path}")
+    kind = "lab-engines"
 
     def hosts(self, pattern: str) -> list[labs.Node]:
         """The nodes with such a process."""
@@ -62,7 +51,7 @@ class EnginesOnMirrors(ServiceTest):
             node.run(f"echo '{DOCKER_SETTINGS}' >/etc/docker/daemon.json; systemctl reset-failed; systemctl restart docker || "
                      "{ journalctl -n 20 -u docker -u containerd; false; }", timeout=SECONDS)
             node.run("tar -C /bin -c busybox | docker import - localhost/app", timeout=SECONDS)
-        self.put("/srv/app/compose.yml", PROJECT.encode())
+        self.lab.nodes[0].put("/srv/app/compose.yml", PROJECT)
         self.exits(0, "cd /srv/app && docker-compose up -d")
         self.exits(0, f"systole service add app --mirror /dev/sdb,/srv/app --compose /srv/app/compose.yml {FIRST}")
         self.fail_over("app", "/busybox sleep 9999", "wc -l </srv/app/data/log")
@@ -86,8 +75,8 @@ class EnginesOnMirrors(ServiceTest):
         # QEMU reserves more memory for translated code than these machines have.
         for node in self.lab.nodes:
             node.run("echo vm.overcommit_memory=1 >/etc/sysctl.d/qemu.conf && sysctl --load /etc/sysctl.d/qemu.conf")
-        self.put("/srv/mail/disk.img", guests.BOOT_SECTOR)
-        self.put("/root/mail.xml", guests.definition("mail", "/srv/mail/disk.img").encode())
+        self.lab.nodes[0].put("/srv/mail/disk.img", guests.BOOT_SECTOR)
+        self.lab.nodes[0].put("/root/mail.xml", guests.definition("mail", "/srv/mail/disk.img").encode())
         self.exits(0, "truncate --size 1M /srv/mail/disk.img")
         self.exits(0, "virsh define /root/mail.xml && virsh autostart mail && virsh start mail")
         self.exits(0, f"systole service add mail --mirror /dev/sdc,/srv/mail --vm mail {FIRST}", "boots again when it moves")

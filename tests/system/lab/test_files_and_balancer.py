@@ -3,7 +3,8 @@
 import subprocess
 
 from tests.harness import readiness, recipe
-from tests.harness.uml.service_machines import SECONDS, YES, ServiceTest
+from tests.harness.site import SECONDS, YES
+from tests.harness.uml.service_machines import ServiceTest
 
 FILES, BALANCED = "10.99.0.101", "10.99.0.102"
 ADD = f"systole service add files --mirror /dev/sdc,/srv/files --address {FILES} --export 10.99.0.0/24 {YES}"
@@ -74,7 +75,7 @@ class Upkeep(FilesTest):
         self.exits(0, f"systole service add www --balance {BALANCED}:80,443 --check tcp://{BALANCED}:80 "
                       f"--to 10.99.0.21,10.99.0.22 {YES}")
         roles = self.roles(BALANCED)
-        self.wait(lambda: self.status()["health"] == "down", "the balancer is down")
+        self.wait(lambda: self.lab.status()["health"] == "down", "the balancer is down")
         self.exits(2, "systole status", "DOWN: www ", f"no working real server for tcp/{BALANCED}:80")
         recipe.web_servers(self, "10.99.0.21")
         self.wait_healthy()
@@ -101,7 +102,7 @@ class Upkeep(FilesTest):
         self.assertEqual(active.run("systemctl is-active nfs-server", check=False).stdout.strip(), "inactive")
         self.lab.shell(active, f"env --chdir /srv/files systole move files {standby.name} {YES}")
         self.wait_for_writes()
-        self.assertEqual(self.status()["failures"], [])
+        self.assertEqual(self.lab.status()["failures"], [])
 
     def test_4_the_package_has_its_server_back_after_the_removal(self):
         """No unit stays masked."""

@@ -10,8 +10,9 @@ import unittest
 from tests.harness import examples, recipe
 from tests.harness import lab as labs
 from tests.harness.recipe import ADDRESS
+from tests.harness.site import SECONDS, YES
 from tests.harness.uml import service_machines
-from tests.harness.uml.service_machines import SECONDS, YES, SqlClient
+from tests.harness.uml.service_machines import SqlClient
 
 TERMINAL = pathlib.Path(__file__).with_name("terminal.py")
 # The lab's addresses and interface, and those in the manual.
@@ -35,10 +36,7 @@ class FirstCluster(service_machines.ServiceTest):
 
     @classmethod
     def setUpClass(cls):
-        cls.lab = service_machines.Machines()
-        if not os.environ.get("LAB_KEEP"):
-            cls.addClassCleanup(cls.lab.destroy)
-        cls.lab.create()
+        cls.lab = cls.enterClassContext(service_machines.ServiceLab.of_this_run())
         cls.lab.boot()
         for node in cls.lab.nodes:
             shutil.copy(TERMINAL, node.directory)

@@ -1,9 +1,6 @@
 """A load balancer in the kernel (IPVS) whose table ldirectord keeps, with web servers behind it."""
 
-import subprocess
-import sys
-
-from tests.harness import lab as labs
+from tests.harness import recipe
 from tests.system.lab.machine_test import ADDRESS, MachineTest, primitive
 
 TABLE = f"""\
@@ -24,33 +21,12 @@ RESOURCES = ('<group id="balancer">' +
              primitive("table", "ocf:heartbeat:ldirectord", configfile="/etc/ldirectord.cf") + "</group>")
 
 
-class WebServer:
+class WebServer(recipe.WebServer):
     """A server in a network of its own, which answers clients by way of the balancer."""
 
     def __init__(self, lab, number):
-        self.name = f"real{number}"
-        self.netns = f"{lab.name}-{self.name}"
-        folder = lab.directory / self.name
-        folder.mkdir()
-        (folder / "index.html").write_text(self.name)
-        inside = ("ip", "-n", self.netns)
-        labs.run("ip", "netns", "add", self.netns)
-        labs.run("ip", "-n", lab.switch, "link", "add", self.name, "type", "veth", "peer", "name", "eth0", "netns", self.netns)
-        labs.run("ip", "-n", lab.switch, "link", "set", self.name, "master", "br0", "up")
-        labs.run(*inside, "addr", "add", f"{lab.subnet}.{200 + number}/24", "dev", "eth0")
-        labs.run(*inside, "link", "set", "eth0", "up")
-        labs.run(*inside, "route", "add", f"{lab.subnet}.254/32", "via", ADDRESS)
-        self.process = subprocess.Popen(
-            ["ip", "netns", "exec", self.netns, sys.executable, "-m", "http.server", "80", "--directory", str(folder)],
-            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
-
-    def remove(self):
-        self.stop()
-        labs.run("ip", "netns", "del", self.netns)
+        super().__init__(lab, f"real{number}", f"{lab.subnet}.{200 + number}")
+        self.run("ip", "route", "add", f"{lab.subnet}.254/32", "via", ADDRESS)
 
 
 class LoadBalancer(MachineTest):

@@ -4,8 +4,9 @@ import re
 
 from tests.harness import examples, readiness
 from tests.harness.recipe import ADDRESS
+from tests.harness.site import SECONDS
 from tests.harness.uml import service_machines
-from tests.harness.uml.service_machines import SECONDS, MailClient
+from tests.harness.uml.service_machines import MailClient
 from tests.system.lab import write_log
 
 NAMES = {"10.99.0.1": "192.0.2.11", "10.99.0.2": "192.0.2.12", "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100"}
@@ -13,18 +14,12 @@ NAMES = {"10.99.0.1": "192.0.2.11", "10.99.0.2": "192.0.2.12", "10.99.0.11": "19
 READ_MAILBOX = """unshare --mount sh -ec 'mount -t ext4 -o loop {} /srv/mail; /usr/lib/cyrus/bin/mbexamine user.office 2>&1'"""
 
 
-class Machines(service_machines.Machines):
-    """The server becomes the witness."""
-
-    kind = "lab-year"
-
-
 class Mail(service_machines.ServiceTest):
-    """A client judges whether its mails survive."""
+    """A client judges whether its mails survive. The server becomes the witness."""
 
     @classmethod
     def setUpClass(cls):
-        cls.lab = cls.enterClassContext(Machines())
+        cls.lab = cls.enterClassContext(service_machines.ServiceLab.of_this_run("lab-year"))
         for node in cls.lab.nodes:
             write_log.prepare(node)
         cls.lab.boot()

@@ -58,7 +58,7 @@ class Alone(MirrorTest):
         """Its fencing switches the peer on, but the peer cannot reach it."""
         self.primary.run("sync")
         self.standby.shut_down()
-        with mirror_network.split(self.site.lab):
+        with mirror_network.split(self.site):
             self.boot_alone(self.primary)
             self.clients.wait_for_commits()
             self.assertIn(self.standby.name, self.site.fencings()[self.earlier_fencings:])
@@ -105,7 +105,7 @@ class TwoMirrors(MirrorTest):
         """Both primaries write alone, and the fence devices return before the network."""
         self.site.add_second_mirror()
         with Clients(self.site, SECOND) as others:
-            with mirror_network.split(self.site.lab):
+            with mirror_network.split(self.site):
                 with mirror_network.no_fence_device(*self.site.nodes):
                     self.wait_for_problem(self.primary, "mirror_writes_wait")
                     self.clients.wait_for_commits()

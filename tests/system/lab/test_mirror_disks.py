@@ -1,12 +1,9 @@
 """A mirror knows its own disks. Loop devices stand for disks with serial numbers, which are the names of their files."""
 
-import os
-import pathlib
 import unittest
 
 from tests.harness import lab as labs
-from tests.harness.uml import image, systemd_machines
-from tests.harness.uml.mirror_site import SECONDS, YES, Site
+from tests.harness.uml.mirror_site import SECONDS, YES, MirrorSite
 
 ADD = f"service add files {YES} --mirror "
 FORGET = "rm -r /etc/drbd.d/files.* /var/lib/systole/mirror-disks /var/lib/drbd/*"
@@ -39,15 +36,13 @@ class OwnDisks(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        stage = pathlib.Path(os.environ["LAB_STAGE"]) if os.environ["LAB_STAGE"] else None
-        cls.site = cls.enterClassContext(Site.create(os.environ["LAB_NAME"], image.of_this_run("lab-mirror"), stage))
+        cls.site = cls.enterClassContext(MirrorSite.of_this_run("lab-mirror"))
         cls.nodes = cls.first, cls.second = cls.site.nodes
-        systemd_machines.boot(cls.nodes)
+        cls.site.boot()
         for node in cls.nodes:
-            node.run("sed -i '/usage-count/s/yes/no/' /etc/drbd.d/global_common.conf && modprobe loop")
-        members = " ".join(f"{node.name}={node.address}" for node in cls.nodes)
-        for command in (f"systole cluster create {members} --tolerate 10s", f"{cls.site.power_device_command} {YES}"):
-            cls.first.run(command, timeout=SECONDS)
+            node.run("modprobe loop")
+        cls.site.create_cluster("--tolerate 10s")
+        cls.site.add_fence_devices()
 
     def tearDown(self):
         self.first.ask(f"systole service remove files {YES}", timeout=SECONDS)

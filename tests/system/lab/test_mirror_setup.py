@@ -1,32 +1,26 @@
 """A new mirror on small machines. The default test run has the test of the pulled plug."""
 
 import os
-import pathlib
 import unittest
 
 from tests.harness import lab as labs
-from tests.harness.uml import image, mirror_disks, systemd_machines
-from tests.harness.uml.mirror_site import SECONDS, YES, Site
+from tests.harness.uml import mirror_disks
+from tests.harness.uml.mirror_site import SECONDS, YES, MirrorSite
 
 
 class NewMirror(unittest.TestCase):
     """The mirror has only a file system, on a directory that does not exist yet."""
 
     def setUp(self):
-        stage = pathlib.Path(os.environ["LAB_STAGE"]) if os.environ["LAB_STAGE"] else None
-        self.site = self.enterContext(Site.create(os.environ["LAB_NAME"], image.of_this_run("lab-mirror"), stage))
+        self.site = self.enterContext(MirrorSite.of_this_run("lab-mirror"))
         self.site.add_witness()
-        systemd_machines.boot(self.site.nodes)
-        for node in self.site.nodes:
-            node.run("sed -i '/usage-count/s/yes/no/' /etc/drbd.d/global_common.conf")
+        self.site.boot()
 
     def add_mirror(self):
         """Runs the three commands of the README. The long tolerance is for a busy host."""
-        members = " ".join(f"{node.name}={node.address}" for node in self.site.nodes)
-        for command in (f"cluster create {members} --tolerate 10s",
-                        f"fence add witness {self.site.witness.url} --yes",
-                        f"service add files --mirror /dev/sdb,/srv/files {YES}"):
-            self.site.nodes[0].run(f"systole {command}", timeout=SECONDS)
+        self.site.create_cluster("--tolerate 10s")
+        self.site.add_fence_devices()
+        self.site.nodes[0].run(f"systole service add files --mirror /dev/sdb,/srv/files {YES}", timeout=SECONDS)
         self.site.wait_until_ready()
 
     def test_synced_data_outlive_a_pulled_plug(self):

@@ -40,7 +40,7 @@ class Storage(MirrorTest):
 
     def test_killed_watchers_are_replaced(self):
         """The primary needs both to write without its link."""
-        with mirror_network.broken_replication(self.site.lab):
+        with mirror_network.broken_replication(self.site):
             for node in self.site.nodes:
                 node.run("pkill -KILL -x systole-mirror")
             self.wait_for_problem(self.primary, "mirror_not_current")

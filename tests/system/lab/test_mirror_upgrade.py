@@ -10,7 +10,7 @@ from tests.harness import lab as labs
 from tests.harness.devices import witness
 from tests.harness.uml import image
 from tests.harness.uml.mirror_clients import Clients
-from tests.harness.uml.mirror_site import DB, KIND, SECOND, SECONDS, YES, Site
+from tests.harness.uml.mirror_site import DB, KIND, SECOND, SECONDS, YES, MirrorSite
 from tests.system.lab.mirror_test_case import MirrorTest
 
 CHECK = "check --ignore single-link"
@@ -37,7 +37,7 @@ class UpgradeTest(MirrorTest):
             raise unittest.SkipTest("it needs the packages of release 0.6: run ./dev lab")
         packages = sorted(pathlib.Path(folder).glob("systole*.deb"))
         made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, "release-6")
-        cls.site = cls.enterClassContext(Site.create(os.environ["LAB_NAME"], made))
+        cls.site = cls.enterClassContext(MirrorSite.of_image(os.environ["LAB_NAME"], made))
         for node in cls.site.nodes:
             node.use_plain_disks()
         if cls.has_witness:

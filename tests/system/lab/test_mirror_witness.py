@@ -7,7 +7,7 @@ import unittest
 from tests.harness import lab as labs
 from tests.harness.devices import witness
 from tests.harness.uml import mirror_disks, mirror_network
-from tests.harness.uml.mirror_site import SECONDS, Site, copy_disks
+from tests.harness.uml.mirror_site import SECONDS, MirrorSite, copy_disks
 from tests.system.lab.mirror_test_case import MirrorTest
 
 
@@ -16,7 +16,7 @@ class WithWitness(MirrorTest):
 
     @classmethod
     def setUpClass(cls):
-        cls.site = cls.enterClassContext(Site.of_this_run())
+        cls.site = cls.enterClassContext(MirrorSite.of_this_run())
         cls.site.add_witness()
         cls.site.set_up("--tolerate 10s")
 
@@ -27,7 +27,7 @@ class WithWitness(MirrorTest):
 
     def return_to_snapshot(self, node):
         """The snapshot is of the running machine. It is off afterwards."""
-        folder = self.site.lab.directory / "snapshot"
+        folder = self.site.directory / "snapshot"
         node.run("sync")
         with node.paused():
             copy_disks(node.directory, folder)
@@ -52,7 +52,7 @@ class WithWitness(MirrorTest):
 
     def outlive_snapshot(self):
         """Returns the folder with a snapshot of the standby whose generation DRBD has forgotten. The standby is off."""
-        folder = self.site.lab.directory / "snapshot"
+        folder = self.site.directory / "snapshot"
         self.standby.run("sync")
         with self.standby.paused():
             copy_disks(self.standby.directory, folder)
@@ -127,7 +127,7 @@ class WithWitness(MirrorTest):
             self.assertEqual(self.primary.ask("cat /etc/drbd.d/own.res"), own)
 
         add = "add node1=10.97.0.1 node2=10.97.0.2"
-        with mirror_network.dropping(self.site.lab, "forward", "ip daddr 10.97.0.0/24 tcp dport 7789"):
+        with mirror_network.dropping(self.site, "forward", "ip daddr 10.97.0.0/24 tcp dport 7789"):
             change_link(add, "10.99.0.", "Link 1 connects all nodes", "the mirrors have not moved to link 1")
         change_link(add, "10.97.0.")
         change_link("remove 1", "10.99.0.")
@@ -159,7 +159,7 @@ class WithWitness(MirrorTest):
     def test_a_link_that_drops_large_packets_is_left_alone(self):
         """Each connection would stop the writes again, because only the pings pass."""
         large = [f"tcp {end} 7789 meta length > 1400" for end in ("sport", "dport")]
-        with mirror_network.dropping(self.site.lab, "forward", *large):
+        with mirror_network.dropping(self.site, "forward", *large):
             labs.wait_until(lambda: "cs:StandAlone" in self.primary.ask("cat /proc/drbd"), SECONDS, "the primary disconnects", 2)
             self.clients.wait_for_commits()
             self.assertIn("cs:StandAlone", self.primary.ask("cat /proc/drbd"))

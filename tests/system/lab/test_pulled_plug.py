@@ -12,12 +12,12 @@ import time
 
 from tests.harness import lab as labs
 from tests.harness.devices import ipmi
-from tests.harness.uml import systemd_machines
+from tests.harness.site import YES
+from tests.harness.uml.systemd_machines import SystemdLab
 from tests.system.lab.machine_test import ADDRESS, SECONDS, MachineTest
 from tests.system.lab.test_recipe_quorum_disk import HOLDERS, RESET
 
 PAGE = labs.SOURCE / "doc/admin/fencing.md"
-YES = "--yes --allow-interruption"
 SUBSTITUTIONS = (
     (r"192\.0\.2\.1(\d)\b", r"10.99.0.\1"),
     (r"198\.51\.100\.1(\d)\b", r"10.99.0.2\1"),
@@ -28,7 +28,7 @@ SUBSTITUTIONS = (
     ("add sbd", f"add sbd watchdog=/dev/watchdog1 {YES}"),
 )
 # A simulator runs only while its machine has power, and no test may get as far as switching with it.
-CHASSIS = '#!/bin/sh\n[ "$2 $3" = "get power" ] && echo power:1\n'
+CHASSIS = '[ "$2 $3" = "get power" ] && echo power:1\n'
 
 
 class PulledPlug(MachineTest):
@@ -36,11 +36,10 @@ class PulledPlug(MachineTest):
 
     @classmethod
     def setUpClass(cls):
-        cls.lab = systemd_machines.Machines()
-        cls.addClassCleanup(cls.lab.destroy)
-        cls.lab.create()
+        cls.lab = cls.enterClassContext(SystemdLab.of_this_run())
         cls.lab.boot()
-        cls.install_ipmi()
+        addresses = {node.name: f"{cls.lab.subnet}.2{node.number}" for node in cls.lab.nodes}
+        ipmi.start_simulators(cls.lab.servers[0], "vec0", addresses, CHASSIS)
         first = cls.lab.nodes[0]
         first.run(f"echo {ipmi.PASSWORD} >/root/password")
         script = re.search(r"^```sh\n# On node1\n(.*?)^```$", PAGE.read_text(), re.M | re.S)[1]
@@ -50,20 +49,6 @@ class PulledPlug(MachineTest):
             print(f"# {command}\n{first.run(command, timeout=2 * SECONDS).stdout}", flush=True)
         for node in cls.lab.nodes:
             node.run("sync")
-
-    @classmethod
-    def install_ipmi(cls):
-        """Gives each node a simulator on the server."""
-        server = cls.lab.servers[0]
-        server.install("chassis", CHASSIS)
-        server.install("commands", ipmi.COMMANDS)
-        server.run("cp /srv/chassis /root")
-        for node in cls.lab.nodes:
-            address = f"{cls.lab.subnet}.2{node.number}"
-            server.install(node.name,
-                           ipmi.SETTINGS.format(node=node.name, address=address, user=ipmi.USER, password=ipmi.PASSWORD))
-            cls.ipmi_address("add", node)
-            server.run(f"systemd-run ipmi_sim -n -c /srv/{node.name} -f /srv/commands -s /root")
 
     @classmethod
     def ipmi_address(cls, verb, node):

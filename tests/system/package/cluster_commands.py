@@ -16,10 +16,7 @@ FORCED = "--yes --allow-interruption"
 
 def expect_exit(machine: machines.Machine, command: str, code: int, *texts: str) -> str:
     """Runs a command, and returns its output."""
-    done = machine.run(command, check=False)
-    print(f"$ {command}\n{done.stdout}", flush=True)
-    assert done.returncode == code and all(text in done.stdout for text in texts), f"{command}: exit {done.returncode}"
-    return str(done.stdout)
+    return machine.expect_exit(command, code, *texts)
 
 
 def findings(machine: machines.Machine) -> set[str]:

@@ -17,7 +17,7 @@ from tests.system.package.cluster_commands import CREATE, FENCE, FORCED, expect_
 
 
 @contextlib.contextmanager
-def served_by_node2(lab: scenarios.Lab, device: str) -> Iterator[sites.Site]:
+def served_by_node2(lab: scenarios.Lab, device: str) -> Iterator[sites.ServerSite]:
     """The tutorial's cluster with another device."""
     layers = sites.install(lab.work, Systole.name, "", lab.packages)
     with sites.new_site(lab.work, layers, layers, device=device) as site:

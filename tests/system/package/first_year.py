@@ -34,7 +34,7 @@ def sudo(machine: machines.Machine, words: str, code: int = 0, *texts: str) -> s
 
 
 @contextlib.contextmanager
-def new_machines(lab: scenarios.Lab) -> Iterator[sites.Site]:
+def new_machines(lab: scenarios.Lab) -> Iterator[sites.ServerSite]:
     """Two machines with the packages and IPMI devices."""
     layers = sites.install(lab.work, "first-year", "sudo snmp nftables", lab.packages)
     with sites.new_site(lab.work, layers, layers) as site:
@@ -44,7 +44,7 @@ def new_machines(lab: scenarios.Lab) -> Iterator[sites.Site]:
 
 
 @contextlib.contextmanager
-def tutorial(lab: scenarios.Lab) -> Iterator[sites.Site]:
+def tutorial(lab: scenarios.Lab) -> Iterator[sites.ServerSite]:
     """The cluster of the three commands, with the service on node1."""
     with new_machines(lab) as site:
         for words in (CREATE, FENCE.format(11, 12), SERVICE, f"move web node1 {FORCED}"):
@@ -52,13 +52,13 @@ def tutorial(lab: scenarios.Lab) -> Iterator[sites.Site]:
         yield site
 
 
-def page(site: sites.Site, address: str = "192.0.2.100") -> str:
+def page(site: sites.ServerSite, address: str = "192.0.2.100") -> str:
     """The name of the node that answers a client, or nothing."""
     done = site.hub.run(f"ip neighbour flush all; curl --silent --fail --max-time 2 http://{address}/", check=False)
     return str(done.stdout) if done.returncode == 0 else ""
 
 
-def evidence(site: sites.Site) -> str:
+def evidence(site: sites.ServerSite) -> str:
     """The power state of each node, and the status and log of those that run. The logs are deleted after the test."""
     command = "systole status; ip address show; tail -n 150 /var/log/pacemaker/pacemaker.log"
     return "\n".join(f"{server.name} is {server.state.value}\n"
@@ -79,7 +79,7 @@ def expect_nothing_left(machine: machines.Machine) -> None:
     machines.wait_until(lambda: machine.run("pgrep -f 'drill @guar[d]'", check=False).returncode == 1, 60, "the guards end")
 
 
-def small_changes(site: sites.Site) -> None:
+def small_changes(site: sites.ServerSite) -> None:
     """Another address, a typing error, fencing off and on, a preferred node, and a second member."""
     first = site.nodes[0]
     sudo(first, f"set web ip=203.0.113.9 {FORCED}", 3, "cannot run web-address")
@@ -96,7 +96,7 @@ def small_changes(site: sites.Site) -> None:
     expect_exit(first, f"EDITOR='sed -i s/192.0.2.100/203.0.113.9/' systole config edit {FORCED}", 3, "cannot run web-address")
 
 
-def links(site: sites.Site) -> None:
+def links(site: sites.ServerSite) -> None:
     """The second link carries the cluster while the first is cut, and then takes its place."""
     first = site.nodes[0]
     site.hub.run("ip link add second up type bridge")
@@ -119,7 +119,7 @@ def links(site: sites.Site) -> None:
     scenarios.expect((page(site), [change.after for change in site.changes()]), ("node2", [State.RUNNING] * 2), "the nodes")
 
 
-def files_and_alerts(site: sites.Site) -> None:
+def files_and_alerts(site: sites.ServerSite) -> None:
     """`sync --delete` keeps a copy. Each node sends a test, and later the mail about a crash."""
     first, second = site.nodes
     second.run("echo old >/etc/nginx/stale.conf")
@@ -141,7 +141,7 @@ def files_and_alerts(site: sites.Site) -> None:
     assert "start of" not in second.output("cat /tmp/mail")
 
 
-def lost_nodes(site: sites.Site) -> None:
+def lost_nodes(site: sites.ServerSite) -> None:
     """A node dies with its IPMI device and is confirmed. Later one node boots alone."""
     first, second = site.servers
     sudo(first.machine, f"move web node2 {FORCED}")
@@ -197,7 +197,7 @@ def begin_drill(machine: machines.Machine, words: str) -> subprocess.Popen[bytes
     return subprocess.Popen(machine.command(as_ann(f"drill {words} --yes")), stdin=subprocess.DEVNULL)
 
 
-def drill_of_services(site: sites.Site) -> None:
+def drill_of_services(site: sites.ServerSite) -> None:
     """It passes, finds a broken standby, refuses a degraded cluster, and cleans up when its node dies."""
     first, second = site.nodes
     sudo(first, "drill --yes", 0, "Moved web to node2", "Another node reached port 80", "Moved web to node1", "passed")
@@ -223,7 +223,7 @@ def drill_of_services(site: sites.Site) -> None:
     sudo(second, f"move web node1 {FORCED}")
 
 
-def drill_with_firewalls(site: sites.Site) -> None:
+def drill_with_firewalls(site: sites.ServerSite) -> None:
     """A firewall on the standby fails the drill, with or without a check. A port that no node ever reached does not."""
     first, second = site.nodes
     closed = "no other node can connect to port 80 of 192.0.2.100 on node2"
@@ -239,7 +239,7 @@ def drill_with_firewalls(site: sites.Site) -> None:
         node.run("nft delete table inet site")
 
 
-def drill_of_fencing(site: sites.Site) -> None:
+def drill_of_fencing(site: sites.ServerSite) -> None:
     """Each node is fenced once. With swapped addresses one node survives, and its status tells the way out."""
     first, second = site.nodes
     before = len(site.changes())
@@ -264,7 +264,7 @@ def drill_of_fencing(site: sites.Site) -> None:
     sudo(second, "check --no-ssh", 1, "drill-failed")
 
 
-def move_after_drill(site: sites.Site) -> None:
+def move_after_drill(site: sites.ServerSite) -> None:
     """The drill's guards live for another second, and must leave the next command's constraint alone."""
     for _ in site.nodes:
         before = page(site)

@@ -1,10 +1,7 @@
 """A cluster from its first command to its last, as the shells make it on machines with systemd: one node, a second one that
 joins and takes the service over, stops and starts, and the removal of a node."""
 
-import contextlib
-import re
-
-from tests.harness import systemd_machine as machines
+from tests.harness.rack import booted, expect_status
 from tests.system.package import scenarios
 
 SERVICE = "/run/Dummy-web.state"
@@ -19,28 +16,6 @@ def new_machines(lab, count, packages, earlier=""):
     return booted(lab.copies(root, count))
 
 
-def deny_hypervisor(root):
-    """Makes a machine pass for a physical one. Otherwise the default tolerance would depend on the host of the tests."""
-    program = root.file("/usr/bin/systemd-detect-virt")
-    program.rename(program.with_suffix(".real"))
-    program.write_text('#!/bin/sh\n[ "$1" != --vm ] && exec /usr/bin/systemd-detect-virt.real "$@"\n')
-    program.chmod(0o755)
-
-
-@contextlib.contextmanager
-def booted(copies):
-    """A running machine for each of these roots."""
-    for copy in copies:
-        copy.file("/usr/sbin/policy-rc.d").unlink()
-        deny_hypervisor(copy)
-    made = [machines.Machine(copy, number) for number, copy in enumerate(copies, 1)]
-    with contextlib.ExitStack() as stack:
-        for machine in made:
-            stack.callback(machine.stop)
-            machine.boot()
-        yield made
-
-
 def introduce(first, second):
     """Makes two machines ready for `pcs cluster setup`."""
     first.connect(second)
@@ -48,14 +23,6 @@ def introduce(first, second):
     for machine in (first, second):
         machine.run("pcs cluster destroy && echo hacluster:secret | chpasswd")
     first.run("pcs host auth node1 node2 -u hacluster -p secret")
-
-
-def expect_status(machine, *patterns):
-    def status():
-        return machine.run("crm_mon -1 -r", check=False).stdout
-
-    machines.wait_until(lambda: all(re.search(pattern, status()) for pattern in patterns), 120,
-                        lambda: f"{patterns} in\n{status()}")
 
 
 def expect_service(machine, other):

@@ -17,7 +17,7 @@ FENCE = f"systole {first_year.FENCE.format(11, 12)}"
 TOKEN = r"(?<=token=)\w+"
 
 
-def connect_second_link(site: sites.Site, server: Server) -> None:
+def connect_second_link(site: sites.ServerSite, server: Server) -> None:
     """The card lasts until the machine loses power."""
     number = server.machine.number
     server.cables.add_card("eth2", f"second{number}", f"203.0.113.1{number}")
@@ -46,7 +46,7 @@ def restore_health(first: machines.Machine) -> None:
     await_health(first)
 
 
-def set_up(site: sites.Site) -> None:
+def set_up(site: sites.ServerSite) -> None:
     """Two links, IPMI, and a web server with a health check."""
     first = site.nodes[0]
     site.hub.run("ip link add second up type bridge")
@@ -59,7 +59,7 @@ def set_up(site: sites.Site) -> None:
     restore_health(first)
 
 
-def look(site: sites.Site) -> None:
+def look(site: sites.ServerSite) -> None:
     """The commands that only read."""
     first, second = site.nodes
     for example in ("fencing.md#list", "services.md#show", "guarantees.md#claims", "services-file.md#show"):
@@ -76,7 +76,7 @@ def look(site: sites.Site) -> None:
     first.run("crm_resource --clear --resource web")
 
 
-def other_programs(site: sites.Site) -> None:
+def other_programs(site: sites.ServerSite) -> None:
     """The importer, and the two web pages."""
     first, second = site.nodes
     engines.write(first.root, "/etc/ha.d/haresources", "node1 192.0.2.100 nginx\n")
@@ -88,7 +88,7 @@ def other_programs(site: sites.Site) -> None:
         examples.follow(example, lambda command: type_command(second, command)[1].partition("^C")[0], varies=[TOKEN])
 
 
-def change(site: sites.Site) -> None:
+def change(site: sites.ServerSite) -> None:
     """Settings, files, alerts and a backup."""
     first = site.nodes[0]
     for example in ("everyday.md#set", "everyday.md#undo", "two-nodes.md#delay"):
@@ -104,7 +104,7 @@ def change(site: sites.Site) -> None:
     restore_health(first)
 
 
-def patch(site: sites.Site) -> None:
+def patch(site: sites.ServerSite) -> None:
     """node1 leaves twice, and its packages are installed again."""
     first = site.nodes[0]
     type_example(first, "patching.md#leave")
@@ -116,7 +116,7 @@ def patch(site: sites.Site) -> None:
     restore_health(first)
 
 
-def drill(site: sites.Site) -> None:
+def drill(site: sites.ServerSite) -> None:
     """The first drill fails, because node2 drops the answers of its web server to node1."""
     first, second = site.nodes
     rule = "to 192.0.2.11 ipproto tcp sport 80 blackhole"
@@ -130,7 +130,7 @@ def drill(site: sites.Site) -> None:
         first_year.expect_nothing_left(node)
 
 
-def small_faults(site: sites.Site) -> None:
+def small_faults(site: sites.ServerSite) -> None:
     """Faults that leave the service running."""
     first, second = site.nodes
     second.run("echo broken >/etc/nginx/conf.d/broken.conf")
@@ -151,7 +151,7 @@ def small_faults(site: sites.Site) -> None:
     restore_health(first)
 
 
-def lose_machine(site: sites.Site) -> None:
+def lose_machine(site: sites.ServerSite) -> None:
     """The IPMI device of node2 fails, and then the machine. It returns without the cluster's files."""
     first, second = site.nodes
     server = site.servers[1]
@@ -172,7 +172,7 @@ def lose_machine(site: sites.Site) -> None:
     restore_health(first)
 
 
-def change_nodes(site: sites.Site) -> None:
+def change_nodes(site: sites.ServerSite) -> None:
     """A new key, a new address, and a second service."""
     first, second = site.nodes
     second.run("ip address add 192.0.2.22/24 dev eth0")
@@ -180,7 +180,7 @@ def change_nodes(site: sites.Site) -> None:
         type_example(first, example)
 
 
-def fail_over(site: sites.Site) -> None:
+def fail_over(site: sites.ServerSite) -> None:
     """node2 dies while it serves, and stays down."""
     first = site.nodes[0]
     first.run(f"systole move web node2 {FORCED} && systole move proxy node1 {FORCED}")
@@ -191,7 +191,7 @@ def fail_over(site: sites.Site) -> None:
     await_example(first, "check.md#time")
 
 
-def boot_without_peer(site: sites.Site) -> None:
+def boot_without_peer(site: sites.ServerSite) -> None:
     """node1 loses power too, and returns alone."""
     server = site.servers[0]
     server.power_off()
@@ -203,14 +203,14 @@ def boot_without_peer(site: sites.Site) -> None:
     machines.wait_until(lambda: first_year.page(site) == "node1", 120, "node1 serves")
 
 
-def crash_daemon(site: sites.Site) -> None:
+def crash_daemon(site: sites.ServerSite) -> None:
     """This part comes last, because the status shows a crash for five minutes."""
     first = site.nodes[0]
     first.run(f"kill -KILL {engines.processes(first, '[^ ]*pacemaker-fenced')[0]}")
     await_example(first, "overload.md#impaired")
 
 
-def add_witness(site: sites.Site) -> None:
+def add_witness(site: sites.ServerSite) -> None:
     """The witness is added, loses its data, and is replaced."""
     first = site.nodes[0]
     for words in (f"{first_year.CREATE} --tolerate 10s", f"set cluster stonith-enabled=false --force {FORCED}",
@@ -226,7 +226,7 @@ def add_witness(site: sites.Site) -> None:
     await_health(first)
 
 
-def lose_witness(site: sites.Site) -> None:
+def lose_witness(site: sites.ServerSite) -> None:
     """The witness dies together with node2."""
     first = site.nodes[0]
     for server in (site.witness, site.servers[1]):
@@ -239,7 +239,7 @@ def lose_witness(site: sites.Site) -> None:
     restore_health(first)
 
 
-def boot_alone(site: sites.Site) -> None:
+def boot_alone(site: sites.ServerSite) -> None:
     """node1 goes on alone and dies. Then only node2 boots."""
     first, second = site.servers
     second.power_off()
@@ -251,13 +251,13 @@ def boot_alone(site: sites.Site) -> None:
     restore_health(first.machine)
 
 
-def remove_witness(site: sites.Site) -> None:
+def remove_witness(site: sites.ServerSite) -> None:
     """IPMI takes its place."""
     site.nodes[0].run(FENCE)
     type_example(site.nodes[0], "witness-setup.md#remove")
 
 
-def new_site(lab: scenarios.Lab, device: str) -> contextlib.AbstractContextManager[sites.Site]:
+def new_site(lab: scenarios.Lab, device: str) -> contextlib.AbstractContextManager[sites.ServerSite]:
     """Two machines that have only the packages."""
     layers = sites.install(lab.work, "manual", PACKAGES, lab.packages)
     return sites.new_site(lab.work, layers, layers, device=device)

@@ -3,8 +3,8 @@ is restarted and no node is fenced."""
 
 import shutil
 
-from tests.compatibility.clients import installed
 from tests.harness import examples
+from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.system.package import founding, live, scenarios
 
@@ -77,7 +77,7 @@ def switch_pair(lab):
     # The manual asks for this library before the check.
     root.install("libyaml-cpp0.7" if lab.debian == "12" else "libyaml-cpp0.8")
     root.install("--download-only /packages/systole*.deb")
-    shutil.copy(installed.SOURCE / "fencing/agents/fence_dummy", root.file("/usr/sbin"))
+    shutil.copy(labs.SOURCE / "fencing/agents/fence_dummy", root.file("/usr/sbin"))
     root.file("/usr/sbin/fence_recorded").write_text(FENCE_AGENT)
     root.file("/usr/sbin/fence_recorded").chmod(0o755)
     for name in ("first", "second"):

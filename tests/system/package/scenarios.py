@@ -7,6 +7,7 @@ import time
 
 from tests.harness import lab as labs
 from tests.harness import root as roots
+from tests.harness.root import Lab  # The type of the argument of each test.
 from tests.lint import manual
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -19,40 +20,6 @@ CONFIGURATION = """\
 <nvpair id="stonith" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/><resources>
 <primitive id="kept" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints/></configuration><status/></cib>
 """
-
-
-class Lab:
-    """The roots of a run, which are all unmounted at its end."""
-
-    def __init__(self, work, base, packages, debian):
-        self.work, self.base, self.packages, self.debian = work, base, packages, debian
-        self.mounted = []
-
-    def unmount(self):
-        while self.mounted:
-            self.mounted.pop().unmount()
-
-    def root(self, name):
-        """A clean root with this machine's apt settings, its lists fetched, and the packages in /packages."""
-        shutil.rmtree(self.work / name, ignore_errors=True)
-        made = roots.Root(self.work, name, self.base).mount()
-        self.mounted.append(made)
-        roots.copy_apt_settings(made.path)
-        made.run("apt-get update -q")
-        made.file("/packages").mkdir()
-        for package in self.packages:
-            shutil.copy(package, made.file("/packages"))
-        return made
-
-    def copies(self, root, count):
-        """So many roots that begin as `root` is, which cannot be used any longer."""
-        self.mounted.remove(root)
-        root.unmount()
-        for number in range(1, count + 1):
-            name = f"{root.name}-{number}"
-            shutil.rmtree(self.work / name, ignore_errors=True)
-            self.mounted.append(roots.Root(self.work, name, root.upper, *root.layers).mount())
-        return self.mounted[-count:]
 
 
 def expect(actual, expected, what):

@@ -18,7 +18,7 @@ VERSIONS = {"12": "15", "13": "17"}
 SQL = "PGCONNECT_TIMEOUT=2 /usr/lib/postgresql/*/bin/psql -At postgresql://shop:secret@192.0.2.100/shop --command"
 
 
-def follow_recipe(site: sites.Site, version: str) -> None:
+def follow_recipe(site: sites.ServerSite, version: str) -> None:
     """Runs the blocks of the page for that version of PostgreSQL."""
     page = re.sub(r"\b15\b", version, (recipe.PAGES / "postgresql-paf.md").read_text())
     for script, place in re.findall(r"^```sh\n(# On (.*?)\n.*?)^```$", page, re.M | re.S):
@@ -27,7 +27,7 @@ def follow_recipe(site: sites.Site, version: str) -> None:
                 expect_exit(node, f"bash -ec {shlex.quote(STAND_INS + script)}", 0)
 
 
-def query(site: sites.Site, statement: str) -> list[str]:
+def query(site: sites.ServerSite, statement: str) -> list[str]:
     """Repeats a statement until the service's address has run it."""
     outputs = []
 
@@ -39,7 +39,7 @@ def query(site: sites.Site, statement: str) -> list[str]:
     return str(outputs[-1]).split()
 
 
-def wait_for_standby(site: sites.Site, name: str) -> None:
+def wait_for_standby(site: sites.ServerSite, name: str) -> None:
     """Waits until PAF would promote the node."""
     command = f"crm_attribute --node {name} --name master-postgresql --lifetime forever --query --quiet"
     machines.wait_until(lambda: site.nodes[0].run(command, check=False).stdout.strip() == "1000", 180, f"{name} replicates")

@@ -13,6 +13,7 @@ from collections.abc import Callable, Collection, Iterator
 
 from tests.harness import lab as labs
 from tests.harness import operated
+from tests.harness.devices import quorum_server
 from tests.system.cluster.test_quorum_device import QUORUM, START_DEVICE
 from tests.system.soak import audits, downtime, observe, workload
 from tests.system.soak.steps import MANAGER_DAEMONS
@@ -212,14 +213,6 @@ class Cluster:
                 (folder / node.name / "live-cib.xml").write_text(cib)
 
 
-def start_quorum_server(lab: labs.Lab) -> subprocess.Popen[bytes]:
-    """Starts corosync-qnetd at the switch."""
-    files = f"lock_file={lab.directory}/qnetd.pid,local_socket_file={lab.directory}/qnetd.sock"
-    with open(lab.directory / "qnetd.log", "wb") as log:
-        return subprocess.Popen(["ip", "netns", "exec", lab.switch, "corosync-qnetd", "-f", "-4", "-s", "off", "-l",
-                                 f"{lab.subnet}.254", "-S", files], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-
-
 @contextlib.contextmanager
 def created(name: str, stage: pathlib.Path, size: str, token: int = 1000) -> Iterator[Cluster]:
     """A cluster whose nodes are still off. Two nodes get a quorum device."""
@@ -228,8 +221,7 @@ def created(name: str, stage: pathlib.Path, size: str, token: int = 1000) -> Ite
         lab = stack.enter_context(operated.OperatedLab(name, stage, count=count, token=token, manager="/srv/manager",
                                                        quorum=QUORUM if count == 2 else None))
         if lab.quorum:
-            stack.callback(stack.enter_context(start_quorum_server(lab)).terminate)
-            labs.wait_until((lab.directory / "qnetd.sock").exists, PATIENCE_SECONDS, "corosync-qnetd listens")
+            quorum_server.start(lab)
         cluster = Cluster(lab, token)
         stack.callback(cluster.addresses.finished.set)
         stack.callback(cluster.downtime.finished.set)

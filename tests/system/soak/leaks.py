@@ -156,8 +156,8 @@ def main():
         parser.error("--minutes and --operations must be positive")
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     # A long token timeout lets the run share the machine with other tests.
-    with (Lab(args.lab, args.stage.resolve(), count=2, token=15_000, manager="/srv/manager", quorum="    two_node: 1\n") as lab,
-          switch_witness.running(lab)):
+    with Lab(args.lab, args.stage.resolve(), count=2, token=15_000, manager="/srv/manager", quorum="    two_node: 1\n") as lab:
+        switch_witness.start(lab)
         workload, began, tenths = Workload(lab), time.monotonic(), []
         for _ in range(10):
             tenths.append(workload.run(6 * args.minutes, args.operations / 10))

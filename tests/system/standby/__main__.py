@@ -21,7 +21,7 @@ import sys
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.system.standby import applications, controls, cost, drifts, layers, verdicts
-from tests.system.standby.site import Site, create_cluster, new_site, say
+from tests.system.standby.site import StandbySite, create_cluster, new_site, say
 from tests.system.standby.trial import Trial
 
 DEFAULT_PARTS = ("controls", *drifts.BATCHES)
@@ -60,7 +60,7 @@ class Benchmark:
         self.outcomes: list[verdicts.Outcome] = []
         self.missed: list[str] = []
 
-    def run_part(self, site: Site, part: str) -> bool:
+    def run_part(self, site: StandbySite, part: str) -> bool:
         """Returns whether the site is fit for another part."""
         arguments = self.arguments
         if part == "controls":
@@ -77,7 +77,7 @@ class Benchmark:
             site.rejoin()
         return True
 
-    def run_parts(self, site: Site) -> None:
+    def run_parts(self, site: StandbySite) -> None:
         """Sets up a site, and runs parts until one leaves a drift behind."""
         create_cluster(site)
         for service in applications.ALL if {"controls", "set-up"} & set(self.parts) else applications.STANDARD:

@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable
 
 from tests.system.package.cluster_commands import FORCED
-from tests.system.standby.site import INDEX_REPOSITORY, Site, say
+from tests.system.standby.site import INDEX_REPOSITORY, StandbySite, say
 
 # A row is watched for longer than the status needs to report a drift.
 WATCH_SECONDS = 120
@@ -25,14 +25,14 @@ BUILD_UPDATE = rf"""
     done"""
 
 
-def housekeeping(site: Site) -> None:
+def housekeeping(site: StandbySite) -> None:
     """Rotates all logs, and runs the jobs of cron and of the timers."""
     for node in site.nodes:
         site.run(node, """logrotate --force /etc/logrotate.conf; run-parts /etc/cron.daily
                           systemctl start $(systemctl show --value --property Unit --state active '*.timer')""")
 
 
-def update_standby(site: Site) -> None:
+def update_standby(site: StandbySite) -> None:
     """Follows doc/admin/patching.md."""
     name = site.standby.name
     site.run(site.serving, f"systole drain {name} {FORCED}; systole cluster stop {name}")
@@ -43,26 +43,26 @@ def update_standby(site: Site) -> None:
     site.run(site.serving, f"systole resume {name} {FORCED}")
 
 
-def begin_update(site: Site) -> None:
+def begin_update(site: StandbySite) -> None:
     """The nodes then have different versions."""
     site.run(site.hub, BUILD_UPDATE)
     update_standby(site)
 
 
-def finish_update(site: Site) -> None:
+def finish_update(site: StandbySite) -> None:
     """The services move to the updated node."""
     site.run(site.serving, f"systole drain {site.serving.name} {FORCED}")
     site.swap_roles()
     update_standby(site)
 
 
-def fail_over(site: Site) -> None:
+def fail_over(site: StandbySite) -> None:
     """The node that returns has whatever its services left behind."""
     site.cut_power()
     site.rejoin()
 
 
-ROWS: dict[str, Callable[[Site], None]] = {
+ROWS: dict[str, Callable[[StandbySite], None]] = {
     "log rotation and daily jobs": housekeeping,
     "update and reboot of the standby": begin_update,
     "drain, update and reboot of the other node": finish_update,
@@ -70,7 +70,7 @@ ROWS: dict[str, Callable[[Site], None]] = {
 }
 
 
-def watch(site: Site, seconds: float, patience: float) -> list[str]:
+def watch(site: StandbySite, seconds: float, patience: float) -> list[str]:
     """Watches for `seconds`, and then until every standby has been judged. Returns what was wrong."""
     end, alarms = time.monotonic() + seconds, set()
     for _ in site.polls(patience):
@@ -81,7 +81,7 @@ def watch(site: Site, seconds: float, patience: float) -> list[str]:
     return sorted(alarms) + ([f"the standby is not ready: {states}"] if states else [])
 
 
-def run(site: Site, patience: float) -> list[str]:
+def run(site: StandbySite, patience: float) -> list[str]:
     """Runs all rows, and returns the missed targets."""
     missed = []
     for name, event in ROWS.items():

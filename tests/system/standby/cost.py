@@ -15,7 +15,7 @@ from tests.harness import systemd_machine as machines
 from tests.system.package import engines
 from tests.system.package.cluster_commands import FORCED
 from tests.system.standby.applications import CACHE, PAGES
-from tests.system.standby.site import Site, say
+from tests.system.standby.site import StandbySite, say
 
 MOST_CORE_PERCENT, MOST_MIB, MOST_LOSS_PERCENT = 1, 30, 5
 TREE, TREE_FILES = "/usr/local/share/tree", 50_000
@@ -85,7 +85,7 @@ def without_observer(node: machines.Machine) -> Iterator[None]:
         node.run(f"mv {program}.hidden {program}")
 
 
-def idle(site: Site, seconds: float) -> list[str]:
+def idle(site: StandbySite, seconds: float) -> list[str]:
     """No client sends a request."""
     pids = {node: observer(node) for node in site.nodes}
     before = {node: processor_seconds(node, pid) for node, pid in pids.items()}
@@ -99,7 +99,7 @@ def idle(site: Site, seconds: float) -> list[str]:
     return missed
 
 
-def serve_files(site: Site, seconds: int, work: Work) -> None:
+def serve_files(site: StandbySite, seconds: int, work: Work) -> None:
     """The client requests random files of the tree from nginx."""
     workers = engines.processes(site.serving, "nginx: worker")
     before = processor_seconds(site.serving, *workers)
@@ -113,7 +113,7 @@ def serve_files(site: Site, seconds: int, work: Work) -> None:
     work.processor_seconds += processor_seconds(site.serving, *workers) - before
 
 
-def archive_files(site: Site, seconds: int, work: Work) -> None:
+def archive_files(site: StandbySite, seconds: int, work: Work) -> None:
     """tar reads the tree beside the services, as a backup does. With /dev/null as its archive, it would open no file."""
     end, script = work.seconds + seconds, f"TIMEFORMAT='%R %U %S'; time tar -cf /dev/zero -C {TREE} ."
     while work.seconds < end:
@@ -123,7 +123,7 @@ def archive_files(site: Site, seconds: int, work: Work) -> None:
         work.processor_seconds += float(user) + float(system)
 
 
-def busy(site: Site, name: str, load: Callable[[Site, int, Work], None], seconds: float) -> list[str]:
+def busy(site: StandbySite, name: str, load: Callable[[StandbySite, int, Work], None], seconds: float) -> list[str]:
     """Runs a load for `seconds` with the observer, and as long without it."""
     node, turn = site.serving, max(1, round(2 * seconds / len(TURNS)))
     observed, alone = Work(), Work()
@@ -148,7 +148,7 @@ def busy(site: Site, name: str, load: Callable[[Site, int, Work], None], seconds
                  MOST_LOSS_PERCENT, "% of its speed")
 
 
-def many_files(site: Site, count: int, seconds: float) -> list[str]:
+def many_files(site: StandbySite, count: int, seconds: float) -> list[str]:
     """A further service reads each file once. The observers then get `seconds` to compare them."""
     pids = {node: observer(node) for node in site.nodes}
     for node in site.nodes:
@@ -162,7 +162,7 @@ def many_files(site: Site, count: int, seconds: float) -> list[str]:
     return judge(f"a service with {count} files", peak, MOST_MIB, "MiB")
 
 
-def run(site: Site, seconds: float, files: int) -> list[str]:
+def run(site: StandbySite, seconds: float, files: int) -> list[str]:
     """Prints all figures, and returns the missed targets."""
     missed = idle(site, seconds)
     for node in site.nodes:

@@ -59,7 +59,7 @@ def run_through_shutdown(machine: machines.Machine, *words: str) -> "subprocess.
     raise labs.LabError(f"a command on {machine.name} has not ended: {shlex.join(words)}")
 
 
-class Site(rack.Rack):
+class StandbySite(rack.Rack):
     """All services run on `serving`. The file `log` in `folder` has every script with its output."""
 
     def __init__(self, members: list[machines.Machine], folder: pathlib.Path) -> None:
@@ -243,7 +243,7 @@ def prepare_node(root: roots.Root) -> None:
 
 
 @contextlib.contextmanager
-def new_site(folder: pathlib.Path, layers: Sequence[Layers]) -> Iterator[Site]:
+def new_site(folder: pathlib.Path, layers: Sequence[Layers]) -> Iterator[StandbySite]:
     """Running machines without a cluster. They have no route out."""
     for name in ("power", "disk1", "disk2", "disk3"):
         shutil.rmtree(folder / name, ignore_errors=True)
@@ -258,12 +258,12 @@ def new_site(folder: pathlib.Path, layers: Sequence[Layers]) -> Iterator[Site]:
         for root in copies[:-1]:
             prepare_node(root)
         copies[-1].run("systemctl mask corosync docker docker.socket containerd libvirtd libvirt-guests cron timers.target")
-        site = Site(stack.enter_context(founding.booted(copies)), folder)
+        site = StandbySite(stack.enter_context(founding.booted(copies)), folder)
         stack.enter_context(site.power_switch(power / "socket"))
         yield site
 
 
-def create_cluster(site: Site) -> None:
+def create_cluster(site: StandbySite) -> None:
     """Corosync tolerates a busy host."""
     alerts = "<alerts><alert id='record' path='/usr/local/bin/record-alert'/></alerts>"
     site.run(site.serving, f"""install -m 666 /dev/null /power/alerts; {CREATE} --tolerate 20s; {FENCE}

@@ -5,7 +5,7 @@ import time
 from collections.abc import Sequence
 
 from tests.system.standby.drifts import Drift
-from tests.system.standby.site import Site, say
+from tests.system.standby.site import StandbySite, say
 from tests.system.standby.verdicts import Outcome, Problem
 
 REPAIR_SECONDS = 300
@@ -14,7 +14,7 @@ REPAIR_SECONDS = 300
 class Trial:
     """One batch. `patience` is how long it waits for the problems, and then for their end."""
 
-    def __init__(self, site: Site, drifts: Sequence[Drift], patience: float) -> None:
+    def __init__(self, site: StandbySite, drifts: Sequence[Drift], patience: float) -> None:
         self.site = site
         self.patience = patience
         self.outcomes = {each: Outcome(each.name, each.is_ordinary) for each in drifts}

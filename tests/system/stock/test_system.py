@@ -3,7 +3,7 @@
 from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.qemu.cluster import NAMES, sudo
-from tests.harness.uml.service_machines import SECONDS
+from tests.harness.site import SECONDS
 from tests.system.stock.case import StockTest
 
 

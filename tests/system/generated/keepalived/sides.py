@@ -101,7 +101,7 @@ class Node(labs.Node):
         until = time.clock_gettime(time.CLOCK_BOOTTIME) + opposite_seconds if opposite_seconds else 0
         self.install(f"health-{script}", f"{code} {int(until * 100)}\n")
 
-    def start_daemon(self):
+    def start_manager(self):
         """Without a subprocess, so that several nodes can start at the same moment."""
         pathlib.Path(f"/proc/{self.init_pid}/root/run/start").write_bytes(b"\n")
 
@@ -188,7 +188,7 @@ class Side(labs.Lab):
         if action == "stops":
             node.run("kill $(cat /run/daemon.pid)")
         elif action == "starts":
-            node.start_daemon()
+            node.start_manager()
         elif action == "boots":
             node.start()
         else:
@@ -222,7 +222,7 @@ class Keepalived(Side):
 
     def begin(self):
         for node in self.nodes:
-            node.start_daemon()
+            node.start_manager()
 
     def activity(self):
         """A changed priority moves the addresses only some intervals later."""

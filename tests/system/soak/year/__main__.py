@@ -17,9 +17,9 @@ from tests.faults.mirror import outcome, report
 from tests.faults.mirror.runner import logging
 from tests.faults.runner import LOGS, SITE_ERRORS
 from tests.faults.site import IPMI, WITNESS
-from tests.harness.uml import image, mirror_ipmi
+from tests.harness.uml import image
 from tests.system.soak.year import alerts, events, trial, verdict
-from tests.system.soak.year.site import KIND, Site
+from tests.system.soak.year.site import KIND, YearSite
 
 FULL_YEAR = 50  # events
 
@@ -53,22 +53,21 @@ def parse_arguments() -> argparse.Namespace:
     return args
 
 
-def set_up(args: argparse.Namespace, stack: contextlib.ExitStack) -> Site:
+def set_up(args: argparse.Namespace, stack: contextlib.ExitStack) -> YearSite:
     """The site lives until the stack is closed."""
     made = image.install(sorted(args.packages.glob("systole*.deb")), args.work.resolve(), KIND)
-    site = stack.enter_context(Site.create(f"soak-{args.device}-{args.seed}", made, args.stage))
+    site = stack.enter_context(YearSite.of_image(f"soak-{args.device}-{args.seed}", made, args.stage))
     if args.device == WITNESS:
         site.add_witness()
     else:
-        site.power_device_command = mirror_ipmi.add_command(site.lab)
-        stack.enter_context(mirror_ipmi.devices(site.lab))
+        site.add_ipmi()
     site.record_alerts()
     disks = args.disks and args.disks / f"year-{args.device}-{made.disk.stat().st_mtime}"
-    with logging(site, args.work, f"{site.lab.name}-set-up"):
+    with logging(site, args.work, f"{site.name}-set-up"):
         if not disks or not disks.exists():
             site.set_up()
             if disks:
-                site.save(disks)
+                site.save_disks(disks)
         if disks:
             site.restore(disks)
     return site
@@ -89,7 +88,7 @@ def live(args: argparse.Namespace, stack: contextlib.ExitStack) -> bool:
         each.wait_for_commits()
     passed = predictions = 0
     for number, drawn in list(enumerate(args.events, 1))[args.first - 1:]:
-        with logging(site, args.work, f"{site.lab.name}-{number:02}") as texts:
+        with logging(site, args.work, f"{site.name}-{number:02}") as texts:
             print(f"{time.strftime('%T', time.gmtime())} {number:3} ", end="", flush=True)
             event, seen, record = trial.observe(site, drawn, clients)
             found = verdict.findings(event, seen, record)

@@ -6,7 +6,7 @@ import time
 from tests.faults.mirror.trial import becomes_true
 from tests.harness.uml.mirror_site import DB, MAIL, SECONDS, Mirror
 from tests.system.soak.year import alerts
-from tests.system.soak.year.site import Site
+from tests.system.soak.year.site import YearSite
 from tests.system.standby.verdicts import NOTICE_SECONDS, Problem
 
 ALERT = "standby-not-ready"
@@ -32,7 +32,7 @@ DRIFTS = {
 }
 
 
-def notice_and_repair(site: Site, drift: Drift, notes: list[tuple[float, str]]) -> str | None:
+def notice_and_repair(site: YearSite, drift: Drift, notes: list[tuple[float, str]]) -> str | None:
     """Follows the status until it is healthy again. Returns the first step that fails."""
     since, found = time.time(), []
 
@@ -49,7 +49,7 @@ def notice_and_repair(site: Site, drift: Drift, notes: list[tuple[float, str]]) 
         return "the drift caused no alert"
     if not problem.repair:
         return f"the status named no repair for the drift: {problem.message}"
-    node = site.lab.node(problem.repair_node) if problem.repair_node else site.nodes[0]
+    node = site.node(problem.repair_node) if problem.repair_node else site.nodes[0]
     output = node.ask(problem.typed_repair(SECONDS), timeout=SECONDS + 30)
     notes.append((time.monotonic(), f"{node.name}# {problem.repair}\n{output}"))
     if not becomes_true(lambda: not alerts.uncleared(site.alerts(since)), NOTICE_SECONDS):
@@ -57,7 +57,7 @@ def notice_and_repair(site: Site, drift: Drift, notes: list[tuple[float, str]]) 
     return None if becomes_true(site.is_ready, SECONDS) else f"the cluster was not healthy after {problem.repair}"
 
 
-def run(site: Site, drift: Drift, notes: list[tuple[float, str]]) -> list[str]:
+def run(site: YearSite, drift: Drift, notes: list[tuple[float, str]]) -> list[str]:
     """Causes the drift on a healthy site, and returns the findings. The site is healthy again afterwards."""
     standby = site.roles(drift.service)[1]
     standby.run(f"{drift.cause} && sync")

@@ -6,9 +6,9 @@ import re
 
 from tests.harness import lab as labs
 from tests.harness import recipe
+from tests.harness.site import Status, is_healthy_and_idle
 from tests.harness.uml import mirror_site
 from tests.harness.uml.mirror_clients import Clients
-from tests.harness.uml.mirror_machines import Status
 from tests.harness.uml.mirror_site import DB, MAIL, SECONDS, YES
 from tests.harness.uml.service_machines import PRELUDE, MailClient, SqlClient
 from tests.system.soak.year.alerts import AGENT, Alert, parse
@@ -45,7 +45,7 @@ def shown_health(status: Status, has_broken_service: bool) -> str | None:
     return next((each for each in ("down", "degraded", "healthy") if each in shown), None)
 
 
-class Site(mirror_site.Site):
+class YearSite(mirror_site.MirrorSite):
     """It is ready as soon as its status says so, whatever the kernels say, because the next fault tests that claim."""
 
     def set_up(self, cluster_options: str = "") -> None:
@@ -100,8 +100,7 @@ class Site(mirror_site.Site):
                       if each.time >= since)
 
     def is_ready(self) -> bool:
-        return all(status.get("health") == "healthy" and not status["planned_actions"] and not status["pending_operations"]
-                   for status in map(self.status_on, self.nodes))
+        return all(is_healthy_and_idle(node.status()) for node in self.nodes)
 
     def clients(self) -> list[Clients]:
         """Starts the clients of each of SERVICES."""

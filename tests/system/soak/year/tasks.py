@@ -8,22 +8,22 @@ from collections.abc import Callable
 
 from tests.faults.mirror import faults
 from tests.harness import lab as labs
-from tests.harness.uml.mirror_machines import Machine
+from tests.harness.uml.mirror_machines import MirrorNode
 from tests.harness.uml.mirror_site import SECONDS, YES, Mirror
-from tests.system.soak.year.site import Site
+from tests.system.soak.year.site import YearSite
 
 
 @dataclasses.dataclass
 class Administrator:
     """Works on one node, and on one of the mirrored services."""
 
-    site: Site
-    node: Machine
+    site: YearSite
+    node: MirrorNode
     service: Mirror
     is_disturbed: bool  # a fault can hit at any time
     notes: list[tuple[float, str]]
 
-    def attempt(self, command: str, node: Machine) -> bool:
+    def attempt(self, command: str, node: MirrorNode) -> bool:
         """Whether a shell command succeeds."""
         code, output = None, "no answer"
         with contextlib.suppress(labs.LabError, subprocess.TimeoutExpired):
@@ -32,7 +32,7 @@ class Administrator:
         self.notes.append((time.monotonic(), f"{node.name}# {command}\n{output}exit status {code}"))
         return code == 0
 
-    def run(self, command: str, node: Machine | None = None) -> None:
+    def run(self, command: str, node: MirrorNode | None = None) -> None:
         """The command must succeed. It is repeated only if a fault may have got in its way."""
         labs.wait_until(lambda: self.attempt(command, node or self.node), SECONDS if self.is_disturbed else 0,
                         lambda: f"this command succeeds: {self.notes[-1][1]}", 10)

@@ -17,7 +17,7 @@ from tests.harness.uml.mirror_clients import Clients
 from tests.harness.uml.mirror_site import SECONDS
 from tests.system.soak.year import alerts, drifts, promises, verdict
 from tests.system.soak.year.events import Event
-from tests.system.soak.year.site import SERVICES, Site, shown_health
+from tests.system.soak.year.site import SERVICES, YearSite, shown_health
 from tests.system.soak.year.tasks import TASKS, Administrator
 
 POLL_SECONDS = 10
@@ -34,7 +34,7 @@ DEGRADED = "the cluster is degraded"
 class Trial(trial.Trial):  # pylint: disable=too-many-instance-attributes  # Most are results for the verdict.
     """It ends when the status is healthy. Late harm shows in the next event, so there is no wait for an aftermath."""
 
-    def __init__(self, site: Site, event: Event, clients: Sequence[Clients], changes: list[Change]) -> None:
+    def __init__(self, site: YearSite, event: Event, clients: Sequence[Clients], changes: list[Change]) -> None:
         super().__init__(site, event.day, clients, changes)
         self.event, self.promise = event, verdict.promise_of(event, site.holders())
         self.began = time.time()
@@ -52,7 +52,7 @@ class Trial(trial.Trial):  # pylint: disable=too-many-instance-attributes  # Mos
         service = next(each for each in SERVICES if each.name == self.event.service)
         try:
             TASKS[self.event.task].work(
-                Administrator(self.site, self.site.lab.node(self.event.node), service, bool(self.day), self.person.notes))
+                Administrator(self.site, self.site.node(self.event.node), service, bool(self.day), self.person.notes))
         except SITE_ERRORS as error:
             self.findings.append(f"the task has failed: {error}")
 
@@ -122,7 +122,7 @@ class Trial(trial.Trial):  # pylint: disable=too-many-instance-attributes  # Mos
             return super().run(readings)
 
 
-def observe(site: Site, event: Event, clients: Sequence[Clients]) -> tuple[Event, outcome.Observations, verdict.Record]:
+def observe(site: YearSite, event: Event, clients: Sequence[Clients]) -> tuple[Event, outcome.Observations, verdict.Record]:
     """Runs an event on a healthy site. The returned event has the nodes' real roles."""
     with contextlib.ExitStack() as stack:
         changes, starts, before = stack.enter_context(power_log.recording(site)), site.starts(), site.holders()
@@ -133,7 +133,7 @@ def observe(site: Site, event: Event, clients: Sequence[Clients]) -> tuple[Event
         if event.day:
             event = dataclasses.replace(event, day=event.day.served_by(site.roles()[0].name))
             site.set_power_off_seconds(event.day.power_off)
-            prediction = json.loads(site.lab.node(event.node).ask("systole what-if --output-as=json", timeout=SECONDS))
+            prediction = json.loads(site.node(event.node).ask("systole what-if --output-as=json", timeout=SECONDS))
             is_promised = not event.task and verdict.is_promised(event.day, prediction, before)
         steps = Trial(site, event, clients, changes)
         steps.findings += findings
