@@ -104,8 +104,10 @@ void Guard::observe() {
   // The status that the winner brings along says nothing about a node that has had no lease.
   if (lease_.end())
     running_ = std::max(seen_.running, lease_.is_valid(now) ? 0 : running_.value_or(0));
-  std::erase_if(compared_,
-                [&](const auto& each) { return copy_state(each) != CopyState::kBypassed; });
+  // A copy without usable data gains no writes, whether it stays connected or not.
+  std::erase_if(compared_, [&](const auto& each) {
+    return copy_state(each) != CopyState::kBypassed && copy_state(each) != CopyState::kBehind;
+  });
   for (const auto& [mirror, state] : seen_.copies) {
     if (has_no_writes_of_its_own(state)) compared_.insert(mirror);
   }

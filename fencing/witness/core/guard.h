@@ -116,7 +116,8 @@ class Guard {
   Identity identity_;
   RecordView record_;
   std::map<std::string, Wish, std::less<>> wishes_;  ///< by right
-  /// The mirrors whose other copy is known to have every write, because it has stayed connected.
+  /// The mirrors whose other copy is known to have every write: DRBD has compared the copies, and
+  /// this one has not been usable alone since.
   std::set<std::string, std::less<>> compared_;
 
   // BootMemory has these three.

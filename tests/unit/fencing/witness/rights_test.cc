@@ -46,8 +46,29 @@ TEST_F(Guards, TakeTheirOwnFailedCopyOffTheList_BesideADeadGuard) {
   EXPECT_EQ(owners(), "current:db=a,current:web=a");
 }
 
+TEST_F(Guards, TakeTheirOwnFailedCopyOffTheList_AlsoIfItHasDisconnectedSince) {
+  a.is_running = false;
+  set_copies("db", kAhead, kBypassed);
+  pass(kGuardTick);
+  set_copies("db", kUnknown, kBehind);
+  set_copies("web", kUnknown, kBehind);
+  pass(3s);
+  EXPECT_EQ(owners(), "current:db=a,current:web=a");
+}
+
+TEST_F(Guards, DoNotListAPeer_WhoseDiskHasFailedFirst) {
+  a.is_running = false;
+  set_copies("db", kBypassed, kAhead);
+  pass(kGuardTick);
+  set_copies("db", kBehind, kBehind);
+  pass(5s);
+  EXPECT_EQ(owners(), "current:db=b");
+}
+
 TEST_F(Guards, DoNotListAPeer_ThatDrbdHasNotCompared) {
   a.is_running = false;
+  set_copies("db", kUnknown, kUnknown);
+  pass(1s);
   set_copies("db", kUnknown, kBehind);
   pass(1s);
   set_copies("db", kAhead, kBypassed);
