@@ -82,7 +82,7 @@ function(systole_find_area_headers name folder result)
   elseif(folder MATCHES "^(crmd/(core|shell)|tests/simulation)(/|$)" AND NOT name MATCHES "_(interlock|history)$")
     # The interlock must not see these headers, and the history has an Event of its own.
     set(${result} controller_headers PARENT_SCOPE)
-  elseif(folder MATCHES "^crmd/(admin|dashboard|facts|prediction)(/|$)")
+  elseif(folder MATCHES "^crmd/(admin|dashboard|facts|prediction|what_if)(/|$)")
     set(${result} client_headers PARENT_SCOPE)
   elseif(folder MATCHES "^fencing/(core|shell)(/|$)")
     set(${result} fencing_headers PARENT_SCOPE)

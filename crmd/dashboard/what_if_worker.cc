@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "crmd/dashboard/metrics/exposition.h"
-#include "crmd/prediction/what_if/analysis.h"
-#include "crmd/prediction/what_if/report_json.h"
+#include "crmd/what_if/analysis.h"
+#include "crmd/what_if/report_json.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::dashboard {

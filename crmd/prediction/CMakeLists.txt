@@ -4,4 +4,3 @@ systole_core_library(crmd_prediction
           transition.cc components.cc
   DEPS policy_explain policy_view policy_core lib_model lib_base
 )
-add_subdirectory(what_if)

@@ -4,7 +4,7 @@
 #include <array>
 #include <vector>
 
-#include "crmd/prediction/what_if/by_service.h"
+#include "crmd/what_if/by_service.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"

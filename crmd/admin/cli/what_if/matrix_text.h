@@ -4,7 +4,7 @@
 #include <limits>
 #include <string>
 
-#include "crmd/prediction/what_if/report.h"
+#include "crmd/what_if/report.h"
 #include "lib/cli/terminal.h"
 
 namespace systole::crmd::what_if_command {

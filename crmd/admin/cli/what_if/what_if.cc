@@ -6,8 +6,8 @@
 
 #include "crmd/admin/cli/what_if/matrix_text.h"
 #include "crmd/facts/source.h"
-#include "crmd/prediction/what_if/analysis.h"
-#include "crmd/prediction/what_if/report_json.h"
+#include "crmd/what_if/analysis.h"
+#include "crmd/what_if/report_json.h"
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
 #include "lib/cli/command.h"

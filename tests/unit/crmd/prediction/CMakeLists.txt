@@ -7,4 +7,3 @@ systole_test(crmd_prediction_test
     retry_policy_test.cc
   DEPS crmd_prediction policy_render_view lib_cib_model lib_xml
 )
-add_subdirectory(what_if)

@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/failures.h"
+#include "crmd/what_if/failures.h"
 
 #include <algorithm>
 #include <functional>

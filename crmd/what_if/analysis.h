@@ -7,7 +7,7 @@
 #include <string>
 
 #include "crmd/facts/fence_routes.h"
-#include "crmd/prediction/what_if/report.h"
+#include "crmd/what_if/report.h"
 #include "lib/base/result.h"
 #include "lib/corosync_conf/settings.h"
 #include "lib/model/snapshot.h"

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "crmd/prediction/what_if/analysis.h"
-#include "crmd/prediction/what_if/failures.h"
-#include "crmd/prediction/what_if/lean_snapshot.h"
-#include "crmd/prediction/what_if/report_json.h"
+#include "crmd/what_if/analysis.h"
+#include "crmd/what_if/failures.h"
+#include "crmd/what_if/lean_snapshot.h"
+#include "crmd/what_if/report_json.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/corosync_conf/parse.h"

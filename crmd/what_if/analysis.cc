@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/analysis.h"
+#include "crmd/what_if/analysis.h"
 
 #include <algorithm>
 #include <mutex>
@@ -7,9 +7,9 @@
 
 #include "crmd/facts/split_turns.h"
 #include "crmd/prediction/outages.h"
-#include "crmd/prediction/what_if/failures.h"
-#include "crmd/prediction/what_if/lean_snapshot.h"
-#include "crmd/prediction/what_if/simulation.h"
+#include "crmd/what_if/failures.h"
+#include "crmd/what_if/lean_snapshot.h"
+#include "crmd/what_if/simulation.h"
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/prediction/what_if/baseline.h"
+#include "crmd/what_if/baseline.h"
 
 namespace systole::crmd::what_if {
 

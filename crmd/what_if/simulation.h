@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/prediction/what_if/baseline.h"
+#include "crmd/what_if/baseline.h"
 
 namespace systole::crmd::what_if {
 

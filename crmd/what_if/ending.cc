@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/ending.h"
+#include "crmd/what_if/ending.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
-#include "crmd/prediction/what_if/report_json.h"
+#include "crmd/what_if/report_json.h"
 
-#include "crmd/prediction/what_if/by_service.h"
+#include "crmd/what_if/by_service.h"
 #include "lib/cli/json.h"
 
 namespace systole::crmd::what_if {

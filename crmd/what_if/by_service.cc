@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/by_service.h"
+#include "crmd/what_if/by_service.h"
 
 #include <algorithm>
 #include <map>

@@ -1,10 +1,10 @@
-#include "crmd/prediction/what_if/slices.h"
+#include "crmd/what_if/slices.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "crmd/prediction/what_if/analysis.h"
-#include "crmd/prediction/what_if/report_json.h"
+#include "crmd/what_if/analysis.h"
+#include "crmd/what_if/report_json.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/xml/document.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/prediction/what_if/report.h"
+#include "crmd/what_if/report.h"
 
 namespace systole::crmd::what_if {
 

@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/lean_snapshot.h"
+#include "crmd/what_if/lean_snapshot.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <vector>
 
-#include "crmd/prediction/what_if/baseline.h"
+#include "crmd/what_if/baseline.h"
 
 namespace systole::crmd::what_if {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "crmd/prediction/what_if/report.h"
+#include "crmd/what_if/report.h"
 
 namespace systole::crmd::what_if {
 

@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/simulation.h"
+#include "crmd/what_if/simulation.h"
 
 #include <algorithm>
 #include <chrono>
@@ -7,7 +7,7 @@
 #include "crmd/facts/fence_agents.h"
 #include "crmd/facts/split_turns.h"
 #include "crmd/facts/witness_reports.h"
-#include "crmd/prediction/what_if/ending.h"
+#include "crmd/what_if/ending.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 #include "lib/model/witness.h"

@@ -10,8 +10,8 @@
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/quorum.h"
 #include "crmd/prediction/cluster_model.h"
-#include "crmd/prediction/what_if/report.h"
-#include "crmd/prediction/what_if/slices.h"
+#include "crmd/what_if/report.h"
+#include "crmd/what_if/slices.h"
 #include "policy/plan.h"
 
 namespace systole::crmd::what_if {

@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/slices.h"
+#include "crmd/what_if/slices.h"
 
 #include <algorithm>
 #include <tuple>

@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/report.h"
+#include "crmd/what_if/report.h"
 
 #include <algorithm>
 #include <array>
