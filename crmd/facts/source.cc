@@ -9,6 +9,7 @@
 #include "crmd/facts/fencing_status.h"
 #include "crmd/facts/takeovers.h"
 #include "crmd/facts/witness_reports.h"
+#include "crmd/health/judge.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
@@ -267,11 +268,12 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
   } else {
     add_fencing_status(*plan.status, cib, corosync, view);
   }
-  add_witness_status(cib, view);
+  add_witness_status(cib, corosync, view);
   if (!is_partial) {
     view.accepted = cib::property_text(cib, model::kAcceptedProperty);
     add_readiness(*plan.status, find_takeovers(plan, view, corosync), view);
   }
+  health::judge(view);
   return view;
 }
 

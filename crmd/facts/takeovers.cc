@@ -224,7 +224,7 @@ class TakeoverFinder {
                   Takeover& takeover) {
     const std::string service(status_.resource(id).id);
     if (model::is_accepted(view_.accepted, policy::view::kNoFailoverRule, service)) return;
-    Finding cause{.kind = policy::view::ProblemKind::kNoFailover,
+    Finding cause{.kind = Finding::Kind::kNoFailover,
                   .service = service,
                   .rule = std::string(policy::view::kNoFailoverRule),
                   .subject = service};

@@ -80,7 +80,8 @@ std::string find_shared_link(const policy::Status& status) {
   return "";
 }
 
-void add_witness_status(xml::Element cib, policy::view::View& view) {
+void add_witness_status(xml::Element cib, const std::optional<corosync_conf::Settings>& corosync,
+                        policy::view::View& view) {
   policy::view::Witness witness;
   for (const std::string_view url :
        base::split(cib::property_text(cib, model::kWitnessProperty), ", "))
@@ -95,6 +96,11 @@ void add_witness_status(xml::Element cib, policy::view::View& view) {
       witness.reports.emplace(node.name, *report);
   }
   if (witness.urls.empty() && witness.reports.empty()) return;
+  // A configuration that has never run names no nodes.
+  if (nodes.empty() && corosync) {
+    for (const corosync_conf::Node& node : corosync->nodes) nodes.push_back(node.name);
+  }
+  witness.node_count = nodes.size();
   if (!view.partial) add_coverage(cib, nodes, witness);
   add_witness(std::move(witness), view);
 }

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "crmd/facts/fence_routes.h"
+#include "lib/corosync_conf/settings.h"
 #include "lib/model/witness.h"
 #include "lib/xml/element.h"
 #include "policy/status/status.h"
@@ -26,7 +27,8 @@ std::vector<std::string> witness_winners(const policy::Status& status,
                                          const FenceRoutes& fencing);
 
 /// Adds the witness to a view of `cib`, if the cluster property or a node's report shows one.
-void add_witness_status(xml::Element cib, policy::view::View& view);
+void add_witness_status(xml::Element cib, const std::optional<corosync_conf::Settings>& corosync,
+                        policy::view::View& view);
 
 /// The first model::WitnessReport::shared_link that a node reports; empty if there is none.
 std::string find_shared_link(const policy::Status& status);

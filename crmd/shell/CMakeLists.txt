@@ -45,7 +45,7 @@ systole_library(crmd_shell_carrier
 # Decides which problems of the status are announced, and when.
 systole_library(crmd_shell_problems
   SOURCES problems/alarms.cc problems/announcements.cc problems/announcer.cc
-  DEPS policy_render_view policy_view lib_model lib_base
+  DEPS crmd_health policy_view lib_model lib_base
 )
 
 systole_library(crmd_shell

@@ -23,13 +23,11 @@ systole_library(policy_render
 # lists above need not wait for the JSON library to compile.
 systole_library(policy_render_view
   SOURCES
-    mirror_messages.cc
     service_messages.cc
     view_json.cc
     view_messages.cc
     view_names.cc
     view_text.cc
-    witness_messages.cc
   DEPS policy_view policy_render lib_cli_command lib_model lib_base
 )
 

@@ -14,8 +14,8 @@ namespace {
 
 /// The list of problems has the whole sentence, which is too long for a row.
 std::string problem_label(const view::Problem& problem, const view::Service& service) {
-  std::string label(name_of(problem.kind));
-  std::ranges::replace(label, '_', ' ');
+  std::string label(problem.id);
+  std::ranges::replace(label, '-', ' ');
   std::vector<std::string> place;
   if (problem.resource && *problem.resource != service.name) place.push_back(*problem.resource);
   if (problem.node) place.push_back(*problem.node);
@@ -67,7 +67,7 @@ std::string service_notes(const view::View& view, const view::Service& service) 
   std::size_t count = 0;
   for (const std::size_t index : service.problems) {
     const view::Problem& problem = view.problems[index];
-    if (problem.kind == view::ProblemKind::kResourceUnmanaged && !top.managed) continue;
+    if (problem.id == "resource-unmanaged" && !top.managed) continue;
     if (++count == 1) notes.push_back(problem_label(problem, service));
   }
   if (count > 1) notes.push_back(base::cat(count - 1, " more problem", count > 2 ? "s" : ""));
@@ -80,28 +80,15 @@ std::string standby_text(const view::Service& service) {
   return text;
 }
 
-std::string accept_command(const view::View& view, const view::Finding& finding) {
-  std::string entries;
-  for (const std::string_view entry : base::split(view.accepted, ", \t\r\n"))
-    entries += base::cat(entry, " ");
-  entries += model::acceptance_of(finding.rule, finding.subject);
-  return base::cat("systole set cluster ", model::kAcceptedProperty, "=",
-                   base::shell_quote(entries));
-}
-
-std::string finding_message(const view::View& view, const view::Finding& finding) {
-  using base::cat;
-  std::string text = finding.service.empty() ? cat("Node ", finding.node) : finding.service;
-  text += finding.kind == view::ProblemKind::kNoFailover ? " cannot fail over: "
-                                                         : " is not ready for a failover: ";
-  text += finding.text;
-  if (finding.omitted > 0) text += cat("; systole check lists ", finding.omitted, " more");
-  text += " (";
-  if (!finding.repair.empty()) {
-    text += cat("to repair that", finding.repair_node.empty() ? "" : " on ", finding.repair_node,
-                ", run ", finding.repair, "; ");
+std::string accept_command(const view::View& view, const std::vector<view::Finding>& findings) {
+  const auto accepted = base::split(view.accepted, ", \t\r\n");
+  std::vector<std::string> entries(accepted.begin(), accepted.end());
+  for (const view::Finding& finding : findings) {
+    std::string entry = model::acceptance_of(finding.rule, finding.subject);
+    if (std::ranges::count(entries, entry) == 0) entries.push_back(std::move(entry));
   }
-  return cat(text, "to accept it, run ", accept_command(view, finding), ")");
+  return base::cat("systole set cluster ", model::kAcceptedProperty, "=",
+                   base::shell_quote(base::join(entries, " ")));
 }
 
 }  // namespace systole::policy::render

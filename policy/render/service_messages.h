@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "policy/view/view.h"
 
@@ -16,10 +17,7 @@ std::string service_notes(const view::View& view, const view::Service& service);
 /// "ready", "not ready" or "unknown". Empty for a service that does not run.
 std::string standby_text(const view::Service& service);
 
-/// The command that adds the finding to the accepted ones.
-std::string accept_command(const view::View& view, const view::Finding& finding);
-
-/// What is wrong, and how to repair or accept it.
-std::string finding_message(const view::View& view, const view::Finding& finding);
+/// The command that adds the findings to the accepted ones.
+std::string accept_command(const view::View& view, const std::vector<view::Finding>& findings);
 
 }  // namespace systole::policy::render

@@ -4,12 +4,10 @@
 
 #include "lib/base/iso8601.h"
 #include "lib/cli/json.h"
-#include "policy/render/mirror_messages.h"
 #include "policy/render/service_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
-#include "policy/render/witness_messages.h"
-#include "policy/view/readiness.h"
+#include "policy/view/witness.h"
 
 namespace systole::policy::render {
 namespace {
@@ -55,16 +53,19 @@ Json json_value(const std::optional<T>& value) {
 }
 
 Json json_object(const view::View& view, const view::Problem& problem) {
-  Json object = {
-      {"kind", json_value(problem.kind)},         {"severity", json_value(problem.severity)},
-      {"resource", json_value(problem.resource)}, {"node", json_value(problem.node)},
-      {"since", json_value(problem.since)},       {"message", problem_message(view, problem)}};
-  if (const view::Finding* finding = view::finding_of(view, problem)) {
+  Json object = {{"kind", kind_of(problem)},
+                 {"severity", json_value(problem.severity)},
+                 {"resource", json_value(problem.resource)},
+                 {"node", json_value(problem.node)},
+                 {"since", json_value(problem.since)},
+                 {"message", problem.message},
+                 {"shown", cli::or_null(problem.shown)}};
+  if (const auto& finding = problem.finding) {
     object["rule"] = finding->rule;
     object["subject"] = finding->subject;
     object["repair"] = cli::or_null(finding->repair);
     object["repair_node"] = cli::or_null(finding->repair_node);
-    object["accept"] = accept_command(view, *finding);
+    object["accept"] = accept_command(view, {*finding});
     object["omitted"] = finding->omitted;
   }
   return object;

@@ -2,19 +2,17 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "policy/view/view.h"
 
 /// Sentences about a view, shared by all output formats. They contain no times and are not escaped.
 namespace systole::policy::render {
 
-/// "Node node2 is offline". `problem` must be one of `view.problems`.
-std::string problem_message(const view::View& view, const view::Problem& problem);
+/// What the copy's report adds to its state: "primary, 40 % free". Empty without a report.
+std::string mirror_notes(const view::MirrorCopy& copy);
 
-/// The messages of the problems for which the cluster waits for a person, if they concern the whole
-/// cluster, the resource with this id, or one of its members. Each names the command that helps.
-std::vector<std::string> waiting_messages(const view::View& view, std::string_view resource);
+/// One sentence that names the witness, without a final period. Empty if there is none.
+std::string witness_summary(const view::View& view);
 
 /// "Move web from node1 to node2".
 std::string action_message(const view::PlannedAction& action);

@@ -1,5 +1,7 @@
 #include "policy/render/view_names.h"
 
+#include <algorithm>
+
 namespace systole::policy::render {
 
 std::string_view name_of(view::Health health) {
@@ -104,126 +106,10 @@ std::string_view name_of(view::ActionKind kind) {
   return {};
 }
 
-std::string_view name_of(view::ProblemKind kind) {
-  switch (kind) {
-    case view::ProblemKind::kResourceDown:
-      return "resource_down";
-    case view::ProblemKind::kNotPromoted:
-      return "not_promoted";
-    case view::ProblemKind::kInstancesMissing:
-      return "instances_missing";
-    case view::ProblemKind::kNoQuorum:
-      return "no_quorum";
-    case view::ProblemKind::kNoDc:
-      return "no_dc";
-    case view::ProblemKind::kNoFenceDevice:
-      return "no_fence_device";
-    case view::ProblemKind::kClusterMaintenance:
-      return "cluster_maintenance";
-    case view::ProblemKind::kAllResourcesStopped:
-      return "all_resources_stopped";
-    case view::ProblemKind::kNodeUnclean:
-      return "node_unclean";
-    case view::ProblemKind::kNodeOffline:
-      return "node_offline";
-    case view::ProblemKind::kNodePending:
-      return "node_pending";
-    case view::ProblemKind::kNodeShuttingDown:
-      return "node_shutting_down";
-    case view::ProblemKind::kNodeStandby:
-      return "node_standby";
-    case view::ProblemKind::kNodeMaintenance:
-      return "node_maintenance";
-    case view::ProblemKind::kConfigurationConflict:
-      return "configuration_conflict";
-    case view::ProblemKind::kDiskError:
-      return "disk_error";
-    case view::ProblemKind::kMultipleActive:
-      return "multiple_active";
-    case view::ProblemKind::kResourceBlocked:
-      return "resource_blocked";
-    case view::ProblemKind::kResourceUnmanaged:
-      return "resource_unmanaged";
-    case view::ProblemKind::kResourceNotStopped:
-      return "resource_not_stopped";
-    case view::ProblemKind::kOperationFailed:
-      return "operation_failed";
-    case view::ProblemKind::kThresholdReached:
-      return "threshold_reached";
-    case view::ProblemKind::kFencingFailed:
-      return "fencing_failed";
-    case view::ProblemKind::kLinkDown:
-      return "link_down";
-    case view::ProblemKind::kDiskLow:
-      return "disk_low";
-    case view::ProblemKind::kClockOffset:
-      return "clock_offset";
-    case view::ProblemKind::kInterlockRefusal:
-      return "interlock_refusal";
-    case view::ProblemKind::kNodeImpaired:
-      return "node_impaired";
-    case view::ProblemKind::kNoFailover:
-      return "no_failover";
-    case view::ProblemKind::kStandbyNotReady:
-      return "standby_not_ready";
-    case view::ProblemKind::kNodeNotReady:
-      return "node_not_ready";
-    case view::ProblemKind::kNoStandby:
-      return "no_standby";
-    case view::ProblemKind::kMirrorNotCurrent:
-      return "mirror_not_current";
-    case view::ProblemKind::kMirrorWritesWait:
-      return "mirror_writes_wait";
-    case view::ProblemKind::kMirrorStalled:
-      return "mirror_stalled";
-    case view::ProblemKind::kMirrorNeedsConsent:
-      return "mirror_needs_consent";
-    case view::ProblemKind::kMirrorSplitBrain:
-      return "mirror_split_brain";
-    case view::ProblemKind::kMirrorLowSpace:
-      return "mirror_low_space";
-    case view::ProblemKind::kMirrorFileSystemErrors:
-      return "mirror_file_system_errors";
-    case view::ProblemKind::kMirrorDiskUnfit:
-      return "mirror_disk_unfit";
-    case view::ProblemKind::kMirrorCopiesDiffer:
-      return "mirror_copies_differ";
-    case view::ProblemKind::kMirrorUnconverted:
-      return "unconverted_mirror";
-    case view::ProblemKind::kNoRealServer:
-      return "no_real_server";
-    case view::ProblemKind::kLeftoverClaim:
-      return "leftover_claim";
-    case view::ProblemKind::kNodeNotFenceable:
-      return "node_not_fenceable";
-    case view::ProblemKind::kStrayUnit:
-      return "stray_unit";
-    case view::ProblemKind::kAwaitsRepair:
-      return "awaits_repair";
-    case view::ProblemKind::kNodeHeld:
-      return "node_held";
-    case view::ProblemKind::kWitnessTrouble:
-      return "witness_trouble";
-    case view::ProblemKind::kWitnessNoReport:
-      return "witness_no_report";
-    case view::ProblemKind::kWitnessDiffers:
-      return "witness_differs";
-    case view::ProblemKind::kWitnessUnused:
-      return "witness_unused";
-    case view::ProblemKind::kWitnessNodeCount:
-      return "witness_node_count";
-    case view::ProblemKind::kWitnessPeerUnheard:
-      return "witness_peer_unheard";
-    case view::ProblemKind::kWitnessClone:
-      return "witness_clone";
-    case view::ProblemKind::kWitnessExpiring:
-      return "witness_expiring";
-    case view::ProblemKind::kWitnessOneSided:
-      return "witness_one_sided";
-    case view::ProblemKind::kWitnessUncovered:
-      return "witness_uncovered";
-  }
-  return {};
+std::string kind_of(const view::Problem& problem) {
+  std::string kind(problem.id);
+  std::ranges::replace(kind, '-', '_');
+  return kind;
 }
 
 std::string_view name_of(NodeKind kind) {

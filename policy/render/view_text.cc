@@ -8,12 +8,11 @@
 #include "lib/base/strings.h"
 #include "lib/cli/local_time.h"
 #include "lib/cli/table.h"
-#include "policy/render/mirror_messages.h"
 #include "policy/render/service_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
-#include "policy/render/witness_messages.h"
 #include "policy/view/without_fencing.h"
+#include "policy/view/witness.h"
 
 namespace systole::policy::render {
 namespace {
@@ -75,12 +74,11 @@ std::string problems_text(const view::View& view, const cli::Terminal& terminal)
   if (view.problems.empty()) return {};
   std::string text = "\nProblems:\n";
   for (const view::Problem& problem : view.problems) {
-    std::string line = base::cat("  * ", problem.severity == view::Health::kDown ? "DOWN: " : "",
-                                 problem_message(view, problem));
+    if (problem.shown.empty()) continue;
+    std::string line =
+        base::cat("  * ", problem.severity == view::Health::kDown ? "DOWN: " : "", problem.shown);
     if (problem.since) {
-      const bool is_event = problem.kind == view::ProblemKind::kOperationFailed ||
-                            problem.kind == view::ProblemKind::kFencingFailed;
-      line += base::cat(is_event ? ", at " : ", since ",
+      line += base::cat(problem.is_event ? ", at " : ", since ",
                         cli::sortable_time_text(problem.since->time_since_epoch().count()));
     }
     text += base::cat(terminal.paint(tone_of(problem.severity), line), "\n");

@@ -8,7 +8,6 @@ systole_core_library(policy_view
     last_drill.cc
     mirrors.cc
     obstacles.cc
-    problems.cc
     resources.cc
     services.cc
     standbys.cc

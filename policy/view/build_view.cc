@@ -137,12 +137,6 @@ bool is_to_be_fenced(const View& view, const std::string& name, bool unfencing) 
 
 }  // namespace
 
-void judge(View& view) {
-  view.problems = find_problems(view);
-  judge_services(view);
-  view.health = view.problems.empty() ? Health::kHealthy : view.problems.front().severity;
-}
-
 View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
                 const model::Waits& waits) {
   const Status& status = *plan.status;
@@ -173,7 +167,6 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
   mark_missing_standbys(plan, view);
   mark_obstacles(plan, view);
   add_node_warnings(status, view);
-  judge(view);
   return view;
 }
 
@@ -188,7 +181,6 @@ void add_failed_fencings(const std::vector<FailedFencing>& failures, View& view)
       view.failed_fencings.push_back(failure);
     }
   }
-  if (!view.failed_fencings.empty()) judge(view);
 }
 
 void add_fence_obstacles(const std::map<std::string, std::string>& obstacles, View& view) {
@@ -198,12 +190,10 @@ void add_fence_obstacles(const std::map<std::string, std::string>& obstacles, Vi
     node.can_be_fenced = false;
     node.fence_obstacle = found->second;
   }
-  if (!obstacles.empty()) judge(view);
 }
 
 void add_witness(Witness witness, View& view) {
   view.cluster.witness = std::make_shared<const Witness>(std::move(witness));
-  judge(view);
 }
 
 void mark_as_partial(View& view) {
@@ -220,7 +210,6 @@ void mark_as_partial(View& view) {
   for (Node& node : view.nodes) {
     if (hides_devices) node.can_be_fenced = view.cluster.quorate;
   }
-  judge(view);
 }
 
 }  // namespace systole::policy::view

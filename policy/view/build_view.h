@@ -24,11 +24,10 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage = {},
 /// Whether a node is unclean, or is about to be fenced or unfenced.
 bool awaits_fencing(const View& view);
 
-/// Adds those of the failures that concern such a node, and their problems. The CIB does not have
-/// them.
+/// Adds those of the failures that concern such a node. The CIB does not have them.
 void add_failed_fencings(const std::vector<FailedFencing>& failures, View& view);
 
-/// Marks nodes, by name, that no device could fence, and adds their problems.
+/// Marks nodes, by name, that no device could fence.
 void add_fence_obstacles(const std::map<std::string, std::string>& obstacles, View& view);
 
 /// For a view of a CIB of which access control hides a part: withdraws the plan, and everything

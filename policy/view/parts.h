@@ -45,25 +45,13 @@ void mark_missing_standbys(const Plan& plan, View& view);
 std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes);
 /// Whether the file system on this copy completes no write.
 bool blocks_writes(const MirrorCopy& copy);
-/// Whether the subject of such a problem is one of View::mirror_copies.
-bool is_mirror_problem(ProblemKind kind);
-void add_mirror_problems(const View& view, std::vector<Problem>& problems);
-
-void add_witness_problems(const View& view, std::vector<Problem>& problems);
 
 /// Sets Resource::obstacle and View::unserved_directors. `view` has its nodes, resources and
 /// copies.
 void mark_obstacles(const Plan& plan, View& view);
 
-/// The problems of a view whose other lists are complete, the most severe first.
-std::vector<Problem> find_problems(const View& view);
-
 /// Sets View::services and Resource::service. `view` has its resources.
 void add_services(const Status& status, View& view);
-/// Sets the health and the problems of each service. `view` has its problems.
-void judge_services(View& view);
-/// Sets the problems and the health of the view and of its services.
-void judge(View& view);
 
 inline bool lacks_fence_device(const Status& status) {
   return status.options.fencing_enabled && !status.fencing_possible;

@@ -37,7 +37,7 @@ std::vector<Observation> read_observations(const Status& status, View& view) {
     const model::ReadinessReport report = model::parse_readiness_value(
         status.nodes[i].attributes.value_or(model::kReadinessAttribute, ""));
     observations[i].has_node_finding =
-        add_findings(report.of_node, {.kind = ProblemKind::kNodeNotReady, .node = node.name}, view);
+        add_findings(report.of_node, {.kind = Finding::Kind::kOfNode, .node = node.name}, view);
     for (const model::ServiceReadiness& each : report.services) {
       observations[i].services.emplace(each.service, each);
       node.is_observed = node.is_observed || each.is_complete;
@@ -92,7 +92,7 @@ Readiness mirror_readiness(const View& view, const Service& service, const Takeo
   return readiness;
 }
 
-/// A ban also bars the promotion of the standby, for which kNoStandby would blame the replication.
+/// A ban also bars the promotion of the standby, for which no-standby would blame the replication.
 void withdraw_missing_standby(const Service& service, View& view) {
   std::vector<ResourceIndex> parts = service.companions;
   parts.push_back(service.main);
@@ -134,14 +134,6 @@ void add_readiness(const Status& status, const std::vector<std::optional<Takeove
     if (const auto& takeover = takeovers[i])
       add_takeover(observations, *takeover, view.services[i], view);
   }
-  judge(view);
-}
-
-const Finding* finding_of(const View& view, const Problem& problem) {
-  using enum ProblemKind;
-  const bool has_one = problem.kind == kNoFailover || problem.kind == kStandbyNotReady ||
-                       problem.kind == kNodeNotReady;
-  return has_one ? &view.findings[problem.subject] : nullptr;
 }
 
 }  // namespace systole::policy::view

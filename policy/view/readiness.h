@@ -30,12 +30,9 @@ struct Takeover {
   std::vector<Finding> causes{};
 };
 
-/// Sets Service::standby and View::findings, and adds their problems. `takeovers` has one entry for
+/// Sets Service::standby and View::findings. `takeovers` has one entry for
 /// each service, which is absent if the service does not run. `view` has View::accepted.
 void add_readiness(const Status& status, const std::vector<std::optional<Takeover>>& takeovers,
                    View& view);
-
-/// Null for a problem of another kind.
-const Finding* finding_of(const View& view, const Problem& problem);
 
 }  // namespace systole::policy::view

@@ -1,7 +1,6 @@
-// The services of a view, and the problems that concern each.
+// The services of a view.
 
 #include <algorithm>
-#include <unordered_map>
 
 #include "lib/model/service.h"
 #include "policy/status/queries.h"
@@ -62,34 +61,6 @@ void add_services(const Status& status, View& view) {
   for (Resource& resource : view.resources) {
     if (resource.parent) resource.service = view.resources[*resource.parent].service;
     if (resource.service) add_address_or_mirror(status, resource, view.services[*resource.service]);
-  }
-}
-
-void judge_services(View& view) {
-  std::unordered_map<std::string_view, Service*> by_mirror;
-  for (Service& service : view.services) {
-    service.problems.clear();
-    service.health = view.resources[service.main].health;
-    if (service.mirror) by_mirror.emplace(*service.mirror, &service);
-  }
-  if (view.problems.empty()) return;
-  std::unordered_map<std::string_view, Service*> by_resource;
-  for (const Resource& resource : view.resources) {
-    if (!resource.service) continue;
-    by_resource.emplace(resource.id, &view.services[*resource.service]);
-    by_resource.emplace(resource.configured_id, &view.services[*resource.service]);
-  }
-  for (std::size_t i = 0; i < view.problems.size(); ++i) {
-    const Problem& problem = view.problems[i];
-    const bool of_mirror = is_mirror_problem(problem.kind);
-    const auto& index = of_mirror ? by_mirror : by_resource;
-    const auto found = index.find(of_mirror ? view.mirror_copies[problem.subject].mirror
-                                            : problem.resource.value_or(""));
-    if (found == index.end()) continue;
-    Service& service = *found->second;
-    service.problems.push_back(i);
-    // Only the main resource tells whether clients are served.
-    service.health = std::max(service.health, Health::kDegraded);
   }
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -7,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "lib/base/score.h"
@@ -105,6 +107,9 @@ struct Node {
   /// The units that run on an online node although the cluster has not started them there.
   std::vector<std::string> stray_units;
   bool is_observed = false;  ///< its observer has completed the comparison of a service
+
+  bool is_drained() const { return standby || maintenance || shutting_down; }
+  bool is_in_service() const { return state == NodeState::kOnline && !is_drained() && !only_votes; }
 };
 
 enum class ResourceState : std::uint8_t {
@@ -295,71 +300,16 @@ struct UnservedDirector {
   bool has_clients = false;  ///< false for a standby director
 };
 
-enum class ProblemKind : std::uint8_t {
-  kResourceDown,
-  kNotPromoted,  ///< a promotable clone has fewer promoted instances than expected
-  kInstancesMissing,
-  kNoQuorum,
-  kNoDc,
-  kNoFenceDevice,
-  kClusterMaintenance,
-  kAllResourcesStopped,
-  kNodeUnclean,
-  kNodeOffline,
-  kNodePending,
-  kNodeShuttingDown,
-  kNodeStandby,
-  kNodeMaintenance,
-  kConfigurationConflict,
-  kDiskError,
-  kMultipleActive,
-  kResourceBlocked,
-  kResourceUnmanaged,
-  kResourceNotStopped,  ///< it should not run, but it is active
-  kOperationFailed,
-  kThresholdReached,
-  kFencingFailed,
-  kLinkDown,
-  kDiskLow,
-  kClockOffset,
-  kInterlockRefusal,
-  kNodeImpaired,
-  kNoStandby,
-  kMirrorNotCurrent,
-  kMirrorWritesWait,
-  kMirrorStalled,
-  kMirrorNeedsConsent,
-  kMirrorSplitBrain,
-  kMirrorLowSpace,
-  kMirrorFileSystemErrors,
-  kMirrorDiskUnfit,
-  kMirrorCopiesDiffer,
-  kNoRealServer,
-  kMirrorUnconverted,  ///< a mirror of release 0.4; the subject is its clone in View::resources
-  kLeftoverClaim,
-  kStrayUnit,
-  kAwaitsRepair,
-  kNodeNotFenceable,
-  kNodeHeld,
-  kWitnessTrouble,
-  kWitnessNoReport,
-  kWitnessDiffers,
-  kWitnessUnused,
-  kWitnessNodeCount,
-  kWitnessPeerUnheard,
-  kWitnessExpiring,
-  kWitnessOneSided,
-  kWitnessClone,
-  kWitnessUncovered,
-  kNoFailover,       ///< the planner would not recover a service after the loss of its node
-  kStandbyNotReady,  ///< an observer's finding for a service
-  kNodeNotReady,     ///< an observer's finding for all services
-};
-
 /// A reason why a failover would not work. See model::ReadinessFinding for most fields.
 struct Finding {
-  ProblemKind kind = ProblemKind::kStandbyNotReady;
-  std::string service{};  ///< empty for kNodeNotReady
+  enum class Kind : std::uint8_t {
+    kNoFailover,  ///< the planner would not recover a service after the loss of its node
+    kOfService,   ///< an observer's finding for a service
+    kOfNode,      ///< an observer's finding for all services
+  };
+
+  Kind kind = Kind::kOfService;
+  std::string service{};  ///< empty for kOfNode
   std::string node{};     ///< that has reported it, or that is excluded; may be empty
   std::string rule{};
   std::string subject{};
@@ -372,20 +322,34 @@ struct Finding {
 /// Ordered from best to worst.
 enum class Readiness : std::uint8_t { kReady, kUnknown, kNotReady };
 
-/// One reason why the cluster is not healthy.
+/// One reason why the cluster is not healthy. Its kinds are the rows of crmd/health/rows.inc.
 struct Problem {
-  ProblemKind kind = ProblemKind::kResourceDown;
+  std::string text{};     ///< what is wrong, without a time
+  std::string advice{};   ///< what to do, as a clause
+  std::string command{};  ///< the shell command of that advice, if it has exactly one
+  std::optional<std::string> resource{};
+  std::optional<std::string> node{};
+  std::optional<Time> since{};
   Health severity = Health::kDegraded;
-  std::optional<std::string> resource = {};
-  std::optional<std::string> node = {};
-  std::optional<Time> since = {};
-  /// The position of its subject in View::resources; for a node's problem in View::nodes, for
-  /// kOperationFailed in View::failures, for kThresholdReached and kAwaitsRepair in
-  /// View::fail_counts, for kFencingFailed in View::failed_fencings, for kLinkDown in
-  /// View::lost_links, for kInterlockRefusal in View::refusals, for kNoRealServer in
-  /// View::unserved_directors, for a mirror's problem in View::mirror_copies, and for a
-  /// finding in View::findings. Unused for any other problem.
-  std::size_t subject = 0;
+  bool needs_person = false;  ///< the cluster waits until somebody acts
+  /// It follows from planned work or from another problem, so it causes no alert.
+  bool is_expected = false;
+  /// What `systole check` calls it, if that is not its mirror, resource or node.
+  std::string subject{};
+  /// The rules of `systole check` that describe it better, if they find it too.
+  std::vector<std::string_view> detailed_by{};
+  std::optional<Finding> finding{};
+
+  // health::judge() sets the rest.
+  std::string_view id{};  ///< of its row
+  std::string mirror{};   ///< this and `copy_node` name the copy that it was found in
+  std::string copy_node{};
+  bool is_event = false;  ///< `since` is the time of an event
+  std::string message{};  ///< the text, and the advice in parentheses
+  /// Problems with one repair are shown as one. This is the position of the first of them, whose
+  /// `shown` is the message for all. That of the others is empty.
+  std::size_t shown_with = 0;
+  std::string shown{};
 };
 
 /// A top-level resource with its companions; see lib/model/service.h.
@@ -403,6 +367,7 @@ struct Service {
   bool is_compared = false;
 };
 
+/// The problems and the health, also those of the services, are set by health::judge().
 struct View {
   Time time;                         ///< for which rules and failure timeouts were evaluated
   Health health = Health::kHealthy;  ///< the highest severity of the problems
@@ -428,6 +393,11 @@ struct View {
   std::string accepted;           ///< the value of the property check-ignore
   /// Access control hides a part of the CIB. There are no planned actions then.
   bool partial = false;
+
+  /// Whether at most one of several nodes may run services.
+  bool is_left_alone() const {
+    return nodes.size() > 1 && std::ranges::count_if(nodes, &Node::is_in_service) < 2;
+  }
 };
 
 }  // namespace systole::policy::view

@@ -22,16 +22,15 @@ struct Witness {
   std::vector<std::string> urls{};
   std::map<std::string, model::WitnessReport> reports{};  ///< of the online nodes, by name
   std::vector<Uncovered> uncovered{};
-  bool has_devices = false;  ///< a power device or sbd is configured for each node
+  bool has_devices = false;    ///< a power device or sbd is configured for each node
+  std::size_t node_count = 2;  ///< of the cluster nodes; 0 if a file names none
 };
 
-/// Sets Cluster::witness, and adds its problems.
+/// Sets Cluster::witness.
 void add_witness(Witness witness, View& view);
 
 /// Whether the fencers use a witness.
 bool uses_witness(const View& view);
-
-bool is_witness_problem(ProblemKind kind);
 
 /// The earliest end of a certificate that a node reports.
 std::optional<Time> first_expiry(const Witness& witness);

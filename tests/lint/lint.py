@@ -53,18 +53,19 @@ LAYERS = {
     "crmd/core": CORE_LIBRARIES,
     **{part: CORE_LIBRARIES + CORE_PARTS[:place] for place, part in enumerate(CORE_PARTS)},
     "crmd/remote_login": [],
-    "crmd/shell": ["lib", "policy", "crmd/core", "agents/executor/shell/active_units.h", "agents/native/health/target.h"],
-    "crmd/shell/problems": ["lib", "policy", "crmd/core", "crmd/facts", "crmd/shell"],
+    "crmd/shell": ["lib", "policy", "crmd/core", "crmd/health", "crmd/facts", "agents/executor/shell/active_units.h",
+                   "agents/native/health/target.h"],
+    "crmd/health": ["lib/base", "lib/model", "policy"],
     "crmd/supervisor": ["lib"],
     "crmd/tools": ["lib", "policy", "crmd/prediction"],
     "crmd/tools/input": ["lib"],
     "crmd/prediction": ["lib", "policy"],
     "crmd/facts": ["lib", "policy", "fencing/core", "fencing/shell/cib_reader.h", "fencing/shell/standing.h",
-                   "crmd/prediction"],
+                   "crmd/health", "crmd/prediction"],
     "crmd/what_if": ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core"],
     **{part: BELOW_COMMANDS + COMMAND_PARTS[:place] for place, part in enumerate(COMMAND_PARTS)},
     # The row of each command's folder. No command may use another, or the dashboard.
-    "crmd/admin/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "crmd/what_if", "agents/tester"],
+    "crmd/admin/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "crmd/health", "crmd/what_if", "agents/tester"],
     "crmd/recorder": ["lib", "policy"],
     "crmd/observer/core": ["lib/base", "lib/model"],
     "crmd/observer": ["lib", "agents/native/mirror/control/resource_text.h", "crmd/admin/machines/unit.h",
@@ -99,7 +100,7 @@ RESTRICTED = {
     "lib/history/json_writer.h": (["lib/history"], "lib/cli/json.h"),
 }
 
-CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core",
+CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "crmd/health", "agents/executor/core", "fencing/core",
          "agents/native/mirror/core", "fencing/witness/core", "crmd/observer/core", "crmd/tickler/core")
 NOT_CORES = ("policy/render", "policy/verify")
 

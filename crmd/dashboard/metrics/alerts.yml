@@ -171,12 +171,12 @@ groups:
       - alert: SystoleFencingUnavailable
         expr: >-
           max by (job, cluster)
-          (ha_cluster_pacemaker_stonith_enabled == 0 or systole_problem{kind="no_fence_device"})
+          (ha_cluster_pacemaker_stonith_enabled == 0 or systole_problem{kind=~"no_fence_device|node_not_fenceable"})
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Fencing is disabled or has no device"
-          description: "Configure a fence device, and set stonith-enabled to true."
+          summary: "Fencing is disabled, or a node has no working fence device"
+          description: "Run `systole check` to see the cause and the repair."
       - alert: SystoleLinkDown
         # A peer that no link reaches is reported as offline or unclean instead.
         expr: systole_corosync_link_up == 0 and ignoring (link) max without (link) (systole_corosync_link_up) == 1
@@ -218,6 +218,28 @@ groups:
         annotations:
           summary: "Maintenance mode has been on for 8 hours"
           description: "The cluster does not recover resources that are in maintenance."
+      - alert: SystoleWorkUnfinished
+        expr: max by (job, cluster, kind) (systole_problem{kind=~"node_standby|resource_unmanaged|all_resources_stopped"})
+        for: 8h
+        labels: {severity: warning}
+        annotations:
+          summary: "A node has been drained, or resources have been unmanaged or stopped, for 8 hours"
+          description: "Run `systole status` to see the command that ends that."
+      - alert: SystoleDegraded
+        # Every problem that has no rule above, also one of a later release.
+        expr: >-
+          max by (job, cluster, kind) (systole_problem{
+          kind!~"resource_(down|blocked|unmanaged)|not_promoted|instances_missing|multiple_active|threshold_reached|all_resources_stopped",
+          kind!~"no_(quorum|fence_device|standby|failover|real_server)|fencing_failed|interlock_refusal|cluster_maintenance",
+          kind!~"node_(unclean|held|offline|pending|not_ready|not_fenceable|maintenance|standby)|standby_not_ready",
+          kind!~"disk_(error|low)|link_down|clock_offset|configuration_conflict",
+          kind!~"witness_(trouble|no_report|differs|unused|node_count|peer_unheard|clone|uncovered|expiring)",
+          kind!~"mirror_(writes_wait|stalled|needs_consent|split_brain|file_system_errors|copies_differ|low_space|not_current)"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has had the problem {{ $labels.kind }} for 15 minutes"
+          description: "Run `systole status` to see the cause and the repair."
       - alert: SystoleClusterUnreachable
         expr: ha_cluster_scrape_success{collector=~"pacemaker|corosync"} == 0
         for: 5m

@@ -105,7 +105,7 @@ void append_health_series(std::string& out, const policy::view::View& view) {
                   "A reason why the cluster is not healthy. The value is always 1.");
   for (const policy::view::Problem& problem : view.problems) {
     problems.add({{"health", name_of(problem.severity)},
-                  {"kind", name_of(problem.kind)},
+                  {"kind", policy::render::kind_of(problem)},
                   {"node", problem.node.value_or("")},
                   {"resource", problem.resource.value_or("")}},
                  1);

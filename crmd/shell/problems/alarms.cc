@@ -1,65 +1,26 @@
 #include "crmd/shell/problems/alarms.h"
 
 #include <algorithm>
-#include <array>
 #include <set>
 
+#include "crmd/health/table.h"
 #include "lib/base/strings.h"
 #include "lib/model/readiness.h"
-#include "policy/render/view_messages.h"
-#include "policy/render/view_names.h"
-#include "policy/view/readiness.h"
 #include "policy/view/witness.h"
 
 namespace systole::crmd::problems {
 namespace {
 
 namespace view = policy::view;
+using health::Alert;
 using view::View;
-using enum view::ProblemKind;
 
-// A kind that none of these lists names is announced after the usual delay.
+constexpr std::string_view kResourceDown = "resource-down";
 
-constexpr std::array kPlanned = {kClusterMaintenance, kAllResourcesStopped, kNodeShuttingDown,
-                                 kNodeStandby,        kNodeMaintenance,     kResourceUnmanaged};
-/// The event with which these begin has an alert, and is in the history.
-constexpr std::array kAlertedAsEvent = {
-    kNodeOffline,  kNodeUnclean, kFencingFailed,         kOperationFailed, kThresholdReached,
-    kAwaitsRepair, kLinkDown,    kConfigurationConflict, kDiskError,       kInterlockRefusal};
-/// No planned work causes these, so they are announced at once, also in maintenance.
-constexpr std::array kUrgent = {kMirrorWritesWait,   kMirrorStalled,  kMirrorNeedsConsent,
-                                kMirrorSplitBrain,   kMirrorLowSpace, kMirrorFileSystemErrors,
-                                kMirrorCopiesDiffer, kNodeHeld,       kWitnessTrouble,
-                                kWitnessExpiring,    kWitnessClone};
-/// These remain one problem if another node reports them too, or instead.
-constexpr std::array kOfAnyNode = {kMirrorLowSpace, kMirrorFileSystemErrors, kWitnessTrouble,
-                                   kNoRealServer, kStandbyNotReady};
-/// These are normal while only one node may run services.
-constexpr std::array kOfRedundancy = {kNoStandby,          kInstancesMissing, kNodeNotFenceable,
-                                      kWitnessPeerUnheard, kWitnessOneSided,  kWitnessDiffers};
-/// These are normal while a service starts, stops or moves.
-constexpr std::array kOfTransitions = {kResourceDown, kNotPromoted, kInstancesMissing,
-                                       kResourceNotStopped};
-/// The observer has already waited for these to last.
-constexpr std::array kObserved = {kStandbyNotReady, kNodeNotReady};
-
-std::string task_of(view::ProblemKind kind) {
-  std::string task(policy::render::name_of(kind));
-  std::ranges::replace(task, '_', '-');
-  return task;
-}
-
-bool is(const Key& key, view::ProblemKind kind) {
-  return key.task == task_of(kind);
-}
-
-bool is_among(const Key& key, const auto& kinds) {
-  return std::ranges::any_of(kinds, [&](view::ProblemKind kind) { return is(key, kind); });
-}
-
-/// The subject of such a problem is one of View::mirror_copies, so no other id may begin like this.
-bool is_of_mirror(const Key& key) {
-  return key.task.starts_with("mirror-");
+health::Row row_of(const Key& key) {
+  if (const health::Row* row = health::find_row(key.task)) return *row;
+  // A later release may have announced a task that this one lacks.
+  return {.id = key.task, .alert = key.task == kCannotServe ? Alert::kAtOnce : Alert::kIfLasting};
 }
 
 template <typename T>
@@ -68,45 +29,30 @@ const T* named(const std::vector<T>& items, const std::string& name) {
   return found == items.end() ? nullptr : &*found;
 }
 
-bool is_drained(const view::Node& node) {
-  return node.standby || node.maintenance || node.shutting_down;
-}
-
-bool is_in_service(const view::Node& node) {
-  return node.state == view::NodeState::kOnline && !is_drained(node) && !node.only_votes;
-}
-
-bool is_left_alone(const View& view) {
-  return view.nodes.size() > 1 && std::ranges::count_if(view.nodes, is_in_service) < 2;
-}
-
 /// Whether nodes are missing, and all of them on purpose.
 bool lacks_only_drained_nodes(const View& view) {
-  return std::ranges::any_of(view.nodes, is_drained) &&
+  return std::ranges::any_of(view.nodes, &view::Node::is_drained) &&
          std::ranges::all_of(view.nodes, [](const view::Node& each) {
-           return is_in_service(each) || each.only_votes || !each.should_be_online ||
-                  (is_drained(each) && each.state != view::NodeState::kUnclean);
+           return each.is_in_service() || each.only_votes || !each.should_be_online ||
+                  (each.is_drained() && each.state != view::NodeState::kUnclean);
          });
 }
 
 /// Whether the state of the cluster can cause or hide the problem, so that it neither begins nor
 /// ends.
 bool is_suspended(const View& view, const Key& key, const std::string& node_name) {
-  if (is_among(key, kUrgent) || key.task == kCannotServe) return false;
+  const health::Row row = row_of(key);
+  if (row.alert == Alert::kAtOnce) return false;
   // The partition with quorum knows better.
   const bool is_minority =
       !view.cluster.quorate && view.cluster.no_quorum_policy != policy::NoQuorumPolicy::kIgnore;
   const view::Node* node = named(view.nodes, node_name);
   const view::Service* service = named(view.services, key.owner);
   const view::Resource* top = service != nullptr ? &view.resources[service->main] : nullptr;
-  return view.cluster.maintenance || (is_minority && !is(key, kNoQuorum)) ||
-         (node != nullptr && is_drained(*node)) ||
+  return view.cluster.maintenance || (is_minority && key.task != "no-quorum") ||
+         (node != nullptr && node->is_drained()) ||
          (top != nullptr && !top->managed && !top->blocked) ||
-         (is_among(key, kOfRedundancy) && is_left_alone(view));
-}
-
-bool is_catching_up(const view::MirrorCopy& copy) {
-  return copy.state == "syncing";
+         (row.has(health::kOfRedundancy) && view.is_left_alone());
 }
 
 class AlarmFinder {
@@ -115,6 +61,7 @@ class AlarmFinder {
     for (const view::Resource& each : view.resources) {
       if (each.service)
         owners_[each.id] = owners_[each.configured_id] = view.services[*each.service].name;
+      if (each.obstacle) obstructed_[each.id] = &each - view.resources.data();
       if (each.is_retried || each.next_attempt) retried_.insert(owner_of(each.id));
     }
     for (const view::Failure& each : view.failures) failed_.insert(owner_of(each.resource));
@@ -129,23 +76,32 @@ class AlarmFinder {
 
   std::map<Key, Alarm> find() const {
     std::map<Key, Alarm> alarms;
+    std::set<std::size_t> alerted;
     for (const view::Problem& problem : view_.problems) {
       Key key = key_of(problem);
-      if (is_among(key, kPlanned) || is_among(key, kAlertedAsEvent)) continue;
-      Alarm alarm{problem.node.value_or(""), policy::render::problem_message(view_, problem)};
-      if (is_of_mirror(key)) alarm.node = view_.mirror_copies[problem.subject].node;
-      if (problem.kind == kResourceDown && view_.resources[problem.subject].obstacle) {
+      const health::Row row = row_of(key);
+      if (row.alert == Alert::kNever || row.alert == Alert::kAsEvent) continue;
+      Alarm alarm{problem.node.value_or(problem.copy_node), problem.message, problem.text};
+      const auto obstructed = obstructed_.find(problem.resource.value_or(""));
+      if (problem.id == kResourceDown && obstructed != obstructed_.end()) {
         // An outage that was announced has not ended if the service starts but cannot serve.
         alarms.try_emplace(key, Alarm{.is_expected = true});
-        describe_obstacle(problem.subject, key, alarm);
+        describe_obstacle(obstructed->second, key, alarm);
       }
-      alarm.is_expected = is_suspended(view_, key, alarm.node) || is_explained(problem, key);
+      alarm.is_expected = problem.is_expected || is_suspended(view_, key, alarm.node) ||
+                          (row_of(key).has(health::kOfTransitions) && is_in_transition(key));
+      if (!alarm.is_expected && problem.finding) {
+        // One alert is enough for the findings with one repair.
+        const view::Problem& first = view_.problems[problem.shown_with];
+        alarm.is_expected = !alerted.insert(problem.shown_with).second;
+        alarm.text = first.shown;
+      }
       Alarm& known = alarms.try_emplace(key, alarm).first->second;
       if (known.is_expected) known = alarm;
     }
     // A service that works only between its failures gets no all-clear.
     for (const std::string& owner : retried_)
-      alarms.try_emplace({task_of(kResourceDown), owner}, Alarm{.is_expected = true});
+      alarms.try_emplace({std::string(kResourceDown), owner}, Alarm{.is_expected = true});
     return alarms;
   }
 
@@ -156,12 +112,12 @@ class AlarmFinder {
   }
 
   Key key_of(const view::Problem& problem) const {
-    Key key{task_of(problem.kind), owner_of(problem.resource.value_or(""))};
-    if (!is_among(key, kOfAnyNode)) key.node = problem.node.value_or("");
-    if (is_of_mirror(key)) key.owner = view_.mirror_copies[problem.subject].mirror;
-    if (const view::Finding* finding = view::finding_of(view_, problem)) {
-      key.rule = finding->rule;
-      key.subject = finding->subject;
+    Key key{std::string(problem.id),
+            problem.mirror.empty() ? owner_of(problem.resource.value_or("")) : problem.mirror};
+    if (!row_of(key).has(health::kOfAnyNode)) key.node = problem.node.value_or("");
+    if (problem.finding) {
+      key.rule = problem.finding->rule;
+      key.subject = problem.finding->subject;
     }
     return key;
   }
@@ -179,73 +135,45 @@ class AlarmFinder {
     alarm.unavailable = base::join(ids, " ");
   }
 
-  bool is_explained(const view::MirrorCopy& copy) const {
-    if (copy.state == "diskless") return false;
-    const view::Node* peer = copy.report ? named(view_.nodes, copy.report->peer) : nullptr;
-    const view::Service* service = named(view_.services, copy.mirror);
-    return is_catching_up(copy) ||
-           (peer != nullptr ? !is_in_service(*peer) : is_left_alone(view_)) ||
-           (copy.report && (copy.report->has_split_brain || copy.report->needs_consent)) ||
-           (copy.state == "stopped" && service != nullptr &&
-            !view_.resources[service->main].should_run());
-  }
-
-  bool is_explained(const view::Problem& problem, const Key& key) const {
-    if (is_among(key, kOfTransitions)) {
-      // The attempts of the retry policy may never end. For less than an outage, its own alerts do.
-      if (retried_.contains(key.owner)) return problem.kind != kResourceDown;
-      return busy_.contains(key.owner) ||
-             (lacks_only_drained_nodes(view_) && !failed_.contains(key.owner));
-    }
-    switch (problem.kind) {
-      case kMirrorNotCurrent:
-        return is_explained(view_.mirror_copies[problem.subject]);
-      case kWitnessOneSided:
-        return !std::ranges::all_of(view_.mirror_copies, &view::MirrorCopy::is_current);
-      case kNoStandby:
-        return std::ranges::any_of(view_.mirror_copies, [&](const view::MirrorCopy& copy) {
-          const view::Service* service = named(view_.services, key.owner);
-          return service != nullptr && service->mirror == copy.mirror && !copy.is_current();
-        });
-      case kWitnessTrouble:
-        // Every set-up and removal passes through this state.
-        return view_.cluster.witness->reports.at(view_.nodes[problem.subject].name).trouble ==
-               model::witness_trouble::kUnarmed;
-      default:
-        return false;
-    }
+  bool is_in_transition(const Key& key) const {
+    // The attempts of the retry policy may never end. For less than an outage, its own alerts do.
+    if (retried_.contains(key.owner)) return key.task != kResourceDown;
+    return busy_.contains(key.owner) ||
+           (lacks_only_drained_nodes(view_) && !failed_.contains(key.owner));
   }
 
   const View& view_;
   std::map<std::string, std::string> owners_;  ///< the service of each resource
   std::set<std::string> busy_;                 ///< the owners that the cluster is working on
+  std::map<std::string, view::ResourceIndex> obstructed_;
   std::set<std::string> retried_;
   std::set<std::string> failed_;
 };
 
 bool is_mirror_watched(const View& view, const Key& key) {
-  const bool needs_mount = is(key, kMirrorLowSpace) || is(key, kMirrorFileSystemErrors);
+  const bool needs_mount = row_of(key).has(health::kOfMount);
   bool exists = std::ranges::any_of(
       view.services, [&](const view::Service& each) { return each.mirror == key.owner; });
   for (const view::MirrorCopy& copy : view.mirror_copies) {
     if (copy.mirror != key.owner) continue;
     exists = true;
     if (!key.node.empty() && copy.node != key.node) continue;
-    if (is(key, kMirrorNotCurrent) || (copy.report && (!needs_mount || copy.report->free_percent)))
+    if (key.task == "mirror-not-current" ||
+        (copy.report && (!needs_mount || copy.report->free_percent)))
       return true;
   }
   return !exists;
 }
 
 bool is_finding_watched(const View& view, const Key& key, const view::Node* node) {
-  if (is(key, kNodeNotReady)) {
+  if (key.task == "node-not-ready") {
     // An observer that has neither a finding nor a service to compare publishes nothing.
     return node == nullptr || node->is_observed ||
            std::ranges::all_of(view.services, &view::Service::is_compared);
   }
   const view::Service* service = named(view.services, key.owner);
   if (service == nullptr) return true;
-  return is(key, kNoFailover) ? service->standby.has_value() : service->is_compared;
+  return key.task == "no-failover" ? service->standby.has_value() : service->is_compared;
 }
 
 }  // namespace
@@ -263,20 +191,20 @@ bool would_be_seen(const View& view, const Key& key, const std::string& node) {
   const bool needs_origin = !key.node.empty() || !key.rule.empty() || !view.cluster.quorate;
   if (needs_origin && origin != nullptr && origin->state != view::NodeState::kOnline) return false;
   if (!key.rule.empty()) return is_finding_watched(view, key, origin);
-  if (is_of_mirror(key)) return origin == nullptr || is_mirror_watched(view, key);
-  if (!key.task.starts_with("witness-") && !is(key, kNodeHeld)) return true;
+  if (row_of(key).has(health::kOfCopy)) return origin == nullptr || is_mirror_watched(view, key);
+  if (!row_of(key).has(health::kOfGuard)) return true;
   // A guard that does not run reports neither a hold nor its certificates.
   const auto lacks_guard = [](const auto& each) {
     return each.second.trouble == model::witness_trouble::kNoGuard;
   };
   return !view.cluster.witness ||
-         (std::ranges::count(view.problems, kWitnessNoReport, &view::Problem::kind) == 0 &&
+         (std::ranges::count(view.problems, "witness-no-report", &view::Problem::id) == 0 &&
           std::ranges::none_of(view.cluster.witness->reports, lacks_guard));
 }
 
 std::chrono::seconds delay_of(const Key& key) {
-  if (is_among(key, kUrgent) || key.task == kCannotServe) return {};
-  return std::chrono::seconds(is_among(key, kObserved) ? 3 : 30);
+  const Alert alert = row_of(key).alert;
+  return std::chrono::seconds(alert == Alert::kAtOnce ? 0 : alert == Alert::kSoon ? 3 : 30);
 }
 
 }  // namespace systole::crmd::problems

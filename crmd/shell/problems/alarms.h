@@ -18,6 +18,7 @@ inline constexpr std::string_view kCannotServe = "cannot-serve";
 struct Alarm {
   std::string node{};
   std::string text{};
+  std::string summary{};      ///< the text without its advice, for the all-clear
   std::string unavailable{};  ///< see Announcement
   /// It follows from planned work, or from a fault that has its own alert. It is not announced, but
   /// an earlier announcement stays in force.

@@ -51,10 +51,7 @@ std::vector<News> Announcer::review(const policy::view::View& view, base::Millis
     const auto known = announced.find(key);
     const Announcement last = known == announced.end() ? Announcement{0, true} : known->second;
     if (alarm.is_expected || !last.has_ended || !is_due(key, last.version)) continue;
-    // The all-clear leaves out the advice, which is in parentheses. A path may contain some too.
-    announced[key] = {successor(last.version), false, alarm.node,
-                      alarm.text.substr(0, alarm.text.find(key.rule.empty() ? " (" : " (to ")),
-                      alarm.unavailable};
+    announced[key] = {successor(last.version), false, alarm.node, alarm.summary, alarm.unavailable};
     news.push_back(news_of(key, announced[key], false, alarm.text));
   }
   return news;

@@ -152,7 +152,7 @@ class UpgradeOfUnconvertedMirror(UpgradeTest):
         for node in reversed(self.site.roles()):
             self.install(node)
             labs.wait_until(lambda on=node: self.site.is_whole() and
-                            [each["kind"] for each in on.status().get("problems", [])] == ["unconverted_mirror"],
+                            [each["kind"] for each in on.status().get("problems", [])] == ["mirror_can_lose_writes"],
                             SECONDS, lambda on=node: f"the mirror is the only problem: {on.ask('systole status')}", 3)
             self.clients.wait_for_commits()
         node = self.site.roles()[0]

@@ -2,6 +2,7 @@
 add_subdirectory(core)
 add_subdirectory(shell)
 add_subdirectory(supervisor)
+add_subdirectory(health)
 add_subdirectory(prediction)
 add_subdirectory(what_if)
 add_subdirectory(tools)

@@ -35,5 +35,5 @@ systole_test(policy_view_test
     render/view_render_test.cc
     view/agent_reports_test.cc
     view/view_test.cc
-  DEPS policy_render_view policy_view policy_core lib_cib_model
+  DEPS crmd_health policy_render_view policy_view policy_core lib_cib_model
 )

@@ -23,6 +23,7 @@ constexpr cli::CommandOption kSwitch{"switch", 0, "",
                                      "differently\nin a cluster that runs Pacemaker"};
 
 constexpr std::string_view kCheckHelp =
+    "Lists the problems of the status, and the risks that do not degrade the cluster yet.\n"
     "Reads the CIB, the settings of Corosync and sbd, the agents' metadata and the history. Each\n"
     "finding has an id, a severity, its consequence and a fix. The expected failover time "
     "follows.\n"

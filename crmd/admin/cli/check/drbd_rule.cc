@@ -105,29 +105,6 @@ Findings find_unconstrained_drbd_mounts(const Facts& facts) {
   return findings;
 }
 
-Findings find_unconverted_mirrors(const Facts& facts) {
-  Findings findings;
-  for (const policy::RscId id : facts.primitives) {
-    const auto clone = policy::clone_of(facts.status, id);
-    const model::AgentTraits traits = model::traits_of(facts.status.resource(id).agent);
-    if (!clone || !traits.is(model::AgentRole::kMirror) || traits.is_native) continue;
-    const std::string name = parameter_of(facts, id, "drbd_resource");
-    // These are the ids that `service add` gives.
-    if (facts.status.resource(*clone).id != name + "-mirror" ||
-        facts.status.resource(id).base_id != name + "-drbd") {
-      continue;
-    }
-    findings.push_back(
-        {.subject = name,
-         .problem = cat("The mirror ", name, " is from release 0.4, and uses DRBD's own handler."),
-         .consequence = "A split of more than 90 s without fencing can lose completed writes. "
-                        "Nothing watches the disks or repairs the mirror.",
-         .fix = "Convert it. That restarts the service once, and copies no data.",
-         .commands = {cat("systole mirror convert ", name)}});
-  }
-  return findings;
-}
-
 Findings find_untested_drivers(const Facts& facts) {
   std::map<std::string, std::string> drivers;
   for (const policy::RscId id : facts.primitives) {

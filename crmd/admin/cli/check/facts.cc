@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/health/table.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/model/scalars.h"
@@ -143,6 +144,18 @@ Facts read_facts(const model::Snapshot& snapshot, xml::Element cib) {
     }
   }
   return facts;
+}
+
+void add_problems(xml::Element cib, const std::function<facts::FailedFencings()>& failed_fencings,
+                  Facts& facts) {
+  facts.problems = facts::status_view(policy::plan(facts.snapshot()), cib, !facts.whole_cib,
+                                      failed_fencings, facts.corosync)
+                       .problems;
+  const xml::Element status = cib.first_child("status");
+  if (status && status.first_child("node_state")) return;
+  std::erase_if(facts.problems, [](const policy::view::Problem& each) {
+    return !health::find_row(each.id)->has(health::kOfSettings);
+  });
 }
 
 void add_history(const std::vector<history::Event>& events, Facts& facts) {

@@ -11,6 +11,7 @@
 #include "crmd/admin/cli/check/standby.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/near_misses.h"
+#include "crmd/facts/source.h"
 #include "lib/cib/witness_scope.h"
 #include "lib/corosync_conf/settings.h"
 #include "lib/history/event.h"
@@ -77,7 +78,8 @@ struct Facts {
   /// From the nodes that could be asked, by name.
   std::map<std::string, NodeAnswers> standby;
 
-  facts::FenceRoutes fencing;  ///< see add_fencing()
+  facts::FenceRoutes fencing;                   ///< see add_fencing()
+  std::vector<policy::view::Problem> problems;  ///< see add_problems()
 
   const model::Snapshot& snapshot() const { return *status.snapshot; }
   const ocf::Metadata* metadata(const policy::Resource& resource) const;
@@ -90,6 +92,10 @@ Facts read_facts(const model::Snapshot& snapshot, xml::Element cib);
 
 /// Sets `fencing`, from `cib` and the settings of Corosync and sbd that `facts` has.
 void add_fencing(xml::Element cib, Facts& facts);
+
+/// Sets `problems` to those of the status. A CIB that has never run has only those of its settings.
+void add_problems(xml::Element cib, const std::function<facts::FailedFencings()>& failed_fencings,
+                  Facts& facts);
 
 /// Adds the durations of operations and fencings. `events` are ascending in time.
 void add_history(const std::vector<history::Event>& events, Facts& facts);

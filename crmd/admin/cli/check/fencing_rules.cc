@@ -154,7 +154,7 @@ Findings find_nodes_without_fencing(const Facts& facts) {
   }
   for (const std::string& target : fence_targets(facts)) {
     if (!fence_routes(facts, target).empty()) continue;
-    // find_uncovered_resources() names the cause.
+    // witness-uncovered names the cause.
     if (facts.fencing.has_witness() && facts.fencing.fencers().contains(target)) continue;
     const std::vector<fencing::Level> levels = facts.fencing.levels(target);
     Finding finding{

@@ -9,6 +9,7 @@
 #include "crmd/admin/cli/check/boot_units.h"
 #include "crmd/admin/cli/check/fence_paths.h"
 #include "crmd/admin/cli/check/rules.h"
+#include "crmd/facts/failed_fencings.h"
 #include "crmd/facts/node_names.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
@@ -30,8 +31,8 @@ void gather_access(const Source& source, xml::Element cib, Facts& facts, Gaps& g
   const std::string user = source.reading_user();
   facts.whole_cib = false;
   std::vector<std::string> skipped;
-  for (const Rule& rule : all_rules()) {
-    if (rule.needs_whole_cib) skipped.emplace_back(rule.id);
+  for (const health::Row& row : health::table()) {
+    if (row.has(health::kNeedsWholeCib)) skipped.emplace_back(row.id);
   }
   gaps.push_back(cat("The failover time and the rules ", base::join(skipped, ", "), ": user ", user,
                      " may not read the whole configuration."));
@@ -156,6 +157,8 @@ base::Result<Gaps> gather(const cli::Call& call, const Source& source, xml::Elem
   Gaps gaps;
   gather_access(source, cib, facts, gaps);
   if (const auto done = gather_fencing(source, cib, facts, gaps); !done) return done.error();
+  add_problems(
+      cib, [&] { return facts::read_failed_fencings(source); }, facts);
   if (const auto done = gather_history(source, facts, gaps); !done) return done.error();
   const bool may_ask = source.is_local() && !call.has(kNoSsh);
   const bool asks_nodes = may_ask && ::geteuid() == 0 && facts.whole_cib;

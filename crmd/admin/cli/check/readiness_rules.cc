@@ -9,15 +9,6 @@
 namespace systole::crmd::check_command {
 namespace {
 
-std::string_view risk_of(std::string_view id) {
-  namespace rule = model::readiness_rule;
-  if (id == rule::kDataOutside) return "After a failover, the service goes on without these data.";
-  if (id == rule::kNotListening) return "Clients cannot reach the service at its address.";
-  if (id == rule::kAccountDiffers)
-    return "After a failover, logins may fail, or files may belong to another account.";
-  return "After a failover, the service may behave differently or fail to start.";
-}
-
 /// What a node has published stands in for a comparison that the command could not make.
 model::ReadinessFindings findings_on(const Facts& facts, const policy::Node& node) {
   const model::ReadinessReport report = model::parse_readiness_value(
@@ -39,7 +30,6 @@ void add_observed(const model::ReadinessFinding& observed, Finding& finding) {
   finding.problem += base::cat(finding.problem.empty() ? "" : " ", sentence);
   if (!finding.commands.empty()) return;
   finding.subject = observed.subject;
-  finding.consequence = risk_of(observed.rule);
   finding.fix = "Correct that, or suppress the finding if it does no harm.";
   if (observed.repair.empty()) return;
   const std::string node = observed.repair_node.empty() ? "any node" : observed.repair_node;
@@ -53,18 +43,19 @@ void add_observed(const model::ReadinessFinding& observed, Finding& finding) {
 
 }  // namespace
 
-Findings find_observed(const Facts& facts, std::string_view rule) {
+Findings find_observed(const Facts& facts, const health::Row& row) {
   std::map<std::string, Finding> by_subject;
   for (const policy::NodeId node : facts.status.node_order) {
     std::set<std::string> missing;
     for (const model::ReadinessFinding& each : findings_on(facts, facts.status.node(node))) {
-      if (each.rule != rule) continue;
+      if (each.rule != row.id) continue;
       // One finding is enough for a folder that only one node has.
       if (each.text.starts_with(each.subject + " exists on ")) {
         missing.insert(each.subject);
         if (missing.contains(each.subject.substr(0, each.subject.rfind('/')))) continue;
       }
       add_observed(each, by_subject[each.subject]);
+      by_subject[each.subject].consequence = row.risk;
     }
   }
   Findings findings;

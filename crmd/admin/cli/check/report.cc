@@ -26,13 +26,28 @@ std::string full_id(const Finding& finding) {
   return cat(finding.id, finding.subject.empty() ? "" : ":", finding.subject);
 }
 
-std::string finding_text(const Finding& finding, const cli::Terminal& terminal) {
-  const auto tone = finding.severity == Severity::kError ? cli::Tone::kBad : cli::Tone::kWarning;
+/// Findings with the same risk and the same commands are shown as one.
+bool is_shown_with(const Finding& first, const Finding& other) {
+  return &first == &other ||
+         (!first.commands.empty() && !other.suppressed && first.commands == other.commands &&
+          std::tie(first.severity, first.consequence, first.fix) ==
+              std::tie(other.severity, other.consequence, other.fix));
+}
+
+std::string finding_text(const Finding& first, const Findings& all, const cli::Terminal& terminal) {
+  std::vector<std::string> ids;
+  std::string problems;
+  for (const Finding& each : all) {
+    if (!is_shown_with(first, each)) continue;
+    if (&each < &first) return {};
+    ids.push_back(printable(full_id(each)));
+    problems += cat("\n  ", printable(each.problem));
+  }
+  const auto tone = first.severity == Severity::kError ? cli::Tone::kBad : cli::Tone::kWarning;
   std::string out =
-      cat(terminal.paint(tone, severity_name(finding.severity)), " ", printable(full_id(finding)),
-          "\n  ", printable(finding.problem), "\n  Risk: ", printable(finding.consequence),
-          "\n  Fix:  ", printable(finding.fix), "\n");
-  for (const std::string& command : finding.commands) out += cat("    ", printable(command), "\n");
+      cat(terminal.paint(tone, severity_name(first.severity)), " ", base::join(ids, ", "), problems,
+          "\n  Risk: ", printable(first.consequence), "\n  Fix:  ", printable(first.fix), "\n");
+  for (const std::string& command : first.commands) out += cat("    ", printable(command), "\n");
   return out + "\n";
 }
 
@@ -131,7 +146,7 @@ std::string report_text(const Report& report, const cli::Terminal& terminal) {
   std::vector<std::string> suppressed;
   for (const Finding& finding : report.findings) {
     if (finding.suppressed) suppressed.push_back(printable(full_id(finding)));
-    if (!finding.suppressed) out += finding_text(finding, terminal);
+    if (!finding.suppressed) out += finding_text(finding, report.findings, terminal);
   }
   if (report.failover) out += failover_text(*report.failover, terminal);
   if (report.silences.are_recorded && report.silence_limit) {

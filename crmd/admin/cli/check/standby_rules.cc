@@ -162,7 +162,8 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
 }
 
 Findings find_missing_agents(const Facts& facts) {
-  Findings findings = find_observed(facts, model::readiness_rule::kAgentMissing);
+  Findings findings = find_observed(facts, {.id = model::readiness_rule::kAgentMissing,
+                                            .risk = "The service cannot start on that node."});
   // The agents also know what they need themselves, and whether even the serving node lacks it.
   for (Finding& each :
        find_agents(facts, {AgentState::kMissing, AgentState::kIncomplete},

@@ -19,7 +19,6 @@
 #include "lib/base/strings.h"
 #include "lib/cli/json.h"
 #include "lib/text/time_text.h"
-#include "policy/render/view_messages.h"
 #include "policy/view/witness.h"
 
 namespace systole::crmd::drill_command {
@@ -140,10 +139,7 @@ std::vector<std::string> objections_to_state(const Scene& scene) {
     return {base::cat("Another drill is running on ", scene.record.driver)};
   }
   std::vector<std::string> objections(scene.view.problems.size());
-  std::ranges::transform(scene.view.problems, objections.begin(),
-                         [&](const policy::view::Problem& each) {
-                           return policy::render::problem_message(scene.view, each);
-                         });
+  std::ranges::transform(scene.view.problems, objections.begin(), &policy::view::Problem::message);
   if (!objections.empty())
     objections.emplace_back(
         "A drill needs a healthy cluster. To forget old failures, run systole cleanup.");

@@ -11,7 +11,6 @@
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 #include "lib/text/time_text.h"
-#include "policy/render/view_messages.h"
 #include "policy/view/witness.h"
 
 namespace systole::crmd::drill_command {
@@ -78,12 +77,10 @@ Result<void> remove_all_but_fence_bans(xml::Element configuration) {
 
 /// The first problem that will not go away by itself.
 Result<void> expect_no_failure(const policy::view::View& view) {
-  using enum policy::view::ProblemKind;
-  for (const policy::view::Problem& problem : view.problems) {
-    if (problem.kind != kOperationFailed && problem.kind != kNodeUnclean &&
-        problem.kind != kThresholdReached)
-      continue;
-    return {Errc::kUnsafe, policy::render::problem_message(view, problem)};
+  for (const policy::view::Problem& each : view.problems) {
+    if (each.id == "operation-failed" || each.id == "node-unclean" ||
+        each.id == "threshold-reached")
+      return {Errc::kUnsafe, each.message};
   }
   return {};
 }
@@ -156,8 +153,7 @@ Result<void> Rehearsal::await_health() const {
   return await(timeout_, [](const Scene& scene) -> Result<void> {
     if (auto calm = expect_no_failure(scene.view); !calm || scene.view.problems.empty())
       return calm;
-    return {Errc::kTimeout,
-            policy::render::problem_message(scene.view, scene.view.problems.front())};
+    return {Errc::kTimeout, scene.view.problems.front().message};
   });
 }
 

@@ -1,12 +1,12 @@
 #include "crmd/facts/failed_fencings.h"
 #include "crmd/facts/source.h"
+#include "crmd/health/judge.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
 #include "lib/cli/printable_line.h"
 #include "policy/explain/explanation.h"
 #include "policy/render/explain/explain_text.h"
 #include "policy/render/explain/explain_tree.h"
-#include "policy/render/view_messages.h"
 #include "policy/status/node_named.h"
 #include "policy/status/queries.h"
 
@@ -99,7 +99,7 @@ void print_waits(const facts::Source& source, const facts::Cib& cib, const polic
   const auto view = facts::status_view(plan, cib.document.root(), cib.is_partial,
                                        [&] { return facts::read_failed_fencings(source); });
   for (const std::string& message :
-       policy::render::waiting_messages(view, plan.status->resource(resource).id)) {
+       health::waiting_messages(view, plan.status->resource(resource).id)) {
     output.line();
     cli::print_line(output, message);
   }

@@ -7,10 +7,10 @@
 
 #include "crmd/admin/cli/mirror/actions.h"
 #include "crmd/admin/mirrors/configured.h"
+#include "crmd/health/judge.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"
-#include "policy/render/mirror_messages.h"
 #include "policy/render/view_json.h"
 #include "policy/render/view_messages.h"
 #include "policy/view/build_view.h"
@@ -23,34 +23,21 @@ using policy::view::MirrorCopy;
 using policy::view::Problem;
 using policy::view::View;
 
-bool is_about_copy(const Problem& problem) {
-  using enum policy::view::ProblemKind;
-  constexpr std::array kKinds = {kMirrorNotCurrent,       kMirrorWritesWait, kMirrorStalled,
-                                 kMirrorNeedsConsent,     kMirrorSplitBrain, kMirrorLowSpace,
-                                 kMirrorFileSystemErrors, kMirrorDiskUnfit,  kMirrorCopiesDiffer};
-  return std::ranges::count(kKinds, problem.kind) > 0;
-}
-
 /// Keeps the copies of these mirrors, their problems, and those of their clones.
 void keep_only(const std::vector<mirrors::ConfiguredMirror>& mirrors, View& view) {
-  const auto is_wanted = [&](const MirrorCopy& copy) {
-    return std::ranges::count(mirrors, copy.mirror, &mirrors::ConfiguredMirror::name) > 0;
+  const auto is_foreign = [&](const std::string& name) {
+    return std::ranges::count(mirrors, name, &mirrors::ConfiguredMirror::name) == 0;
   };
   std::erase_if(view.problems, [&](const Problem& problem) {
-    if (is_about_copy(problem)) return !is_wanted(view.mirror_copies[problem.subject]);
+    if (!problem.mirror.empty()) return is_foreign(problem.mirror);
     return std::ranges::none_of(mirrors, [&](const mirrors::ConfiguredMirror& mirror) {
       return problem.resource == mirror.clone() || problem.resource == mirror.primitive.id() ||
              (!problem.resource && std::ranges::count(mirror.nodes, problem.node.value_or("")) > 0);
     });
   });
-  view.health = Health::kHealthy;
-  for (Problem& problem : view.problems) {
-    view.health = std::max(view.health, problem.severity);
-    if (!is_about_copy(problem)) continue;
-    problem.subject = static_cast<std::size_t>(
-        std::ranges::count_if(std::span(view.mirror_copies).first(problem.subject), is_wanted));
-  }
-  std::erase_if(view.mirror_copies, std::not_fn(is_wanted));
+  std::erase_if(view.mirror_copies,
+                [&](const MirrorCopy& copy) { return is_foreign(copy.mirror); });
+  health::summarize(view);
 }
 
 std::string verified_text(const MirrorCopy& copy) {
@@ -72,7 +59,7 @@ std::string status_text(const View& view, const cli::Terminal& terminal) {
       rows.size() > 1 ? cli::table_text(rows, terminal) : "No copy of a mirror is running.\n";
   if (!view.problems.empty()) text += "\n";
   for (const Problem& problem : view.problems) {
-    text += base::printable(policy::render::problem_message(view, problem)) + "\n";
+    if (!problem.shown.empty()) text += base::printable(problem.shown) + "\n";
   }
   return text;
 }
@@ -91,6 +78,7 @@ base::Result<int> show_status(cli::Call& call, const std::string& name) {
     mirrors = {*named};
   }
   View view = policy::view::build_view(policy::plan(*cib->snapshot));
+  health::judge(view);
   keep_only(mirrors, view);
   call.print(call.wants_json() ? policy::render::view_json(view)
                                : status_text(view, call.terminal()));

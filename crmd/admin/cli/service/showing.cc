@@ -81,8 +81,11 @@ std::string health_text(const policy::view::View& view, std::string_view id) {
   if (service->standby)
     text = base::cat("  Standby: ", policy::render::standby_text(*service), "\n");
   for (const std::size_t index : service->problems) {
-    const std::string message = policy::render::problem_message(view, view.problems[index]);
-    text += base::cat("  Problem: ", base::printable(message), "\n");
+    const policy::view::Problem& problem = view.problems[index];
+    // The first problem with the same repair may belong to another service.
+    const bool is_shown_here = std::ranges::count(service->problems, problem.shown_with) > 0;
+    const std::string& message = is_shown_here ? problem.shown : problem.message;
+    if (!message.empty()) text += base::cat("  Problem: ", base::printable(message), "\n");
   }
   return text;
 }

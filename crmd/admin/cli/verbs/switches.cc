@@ -8,10 +8,10 @@
 #include "crmd/admin/change/operations.h"
 #include "crmd/admin/change/temporary.h"
 #include "crmd/admin/cli/verbs/running.h"
+#include "crmd/health/judge.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
-#include "policy/render/view_messages.h"
 
 namespace systole::crmd::verbs {
 namespace {
@@ -93,7 +93,7 @@ Result<void> enable_service(xml::Element configuration, const std::string& id) {
 }
 
 void say_why_stopped(Preview& preview, const std::string& id) {
-  const auto waits = policy::render::waiting_messages(preview.prediction.after, id);
+  const auto waits = health::waiting_messages(preview.prediction.after, id);
   if (preview.changes.empty()) {
     preview.warnings.push_back(
         cat(id, " is not disabled, but cannot run; see systole explain ", id, "."));

@@ -10,6 +10,7 @@
 #include "crmd/prediction/prediction.h"
 #include "lib/model/carrier.h"
 #include "lib/model/failure_policy.h"
+#include "tests/unit/crmd/health/judged.h"
 #include "tests/unit/policy/cluster.h"
 
 namespace systole::crmd::prediction {
@@ -92,7 +93,7 @@ class RetryPolicy : public ::testing::Test {
     };
     const Prediction prediction = settle(*model_, assumptions);
     EXPECT_TRUE(prediction.settled);
-    view_ = prediction.after;
+    view_ = judged(prediction.after);
     for (const Step& step : prediction.steps) touched_.insert(step.configured_id);
   }
 
@@ -163,8 +164,7 @@ TEST_F(RetryPolicy, ReturnsToANodeWhereTheStartFailed_OnlyAfterACleanup) {
   for (int i = 0; i < 4; ++i) wait(400);
   EXPECT_EQ(streaks_["a"], 1);
   EXPECT_THAT(view_.problems,
-              ::testing::Contains(::testing::Field(&policy::view::Problem::kind,
-                                                   policy::view::ProblemKind::kAwaitsRepair)));
+              ::testing::Contains(::testing::Field(&policy::view::Problem::id, "awaits-repair")));
   broken_.clear();
   model_->set_attribute("a", "fail-count-web#start_0", "0");
   wait(0);
@@ -364,13 +364,13 @@ TEST(ServiceHealth, IsNotDown_ForAStoppedFenceDevice) {
       .resources = primitive("web") + "<primitive id='f' class='stonith' type='fence_x'/>",
       .constraints = "<rsc_location id='l' rsc='f' node='b' score='-INFINITY'/>",
       .attributes_a = policy::nvpair("standby", "on")};
-  const auto drained = predict(*policy::plan_for(cluster).snapshot).after;
+  const auto drained = judged(predict(*policy::plan_for(cluster).snapshot).after);
   EXPECT_EQ(drained.health, Health::kDegraded);
   EXPECT_EQ(drained.problems.size(), 1U);
   cluster.attributes_a = policy::nvpair("fail-count-f#start_0", "INFINITY");
-  const auto failed = predict(*policy::plan_for(cluster).snapshot).after;
+  const auto failed = judged(predict(*policy::plan_for(cluster).snapshot).after);
   EXPECT_EQ(failed.health, Health::kDegraded);
-  EXPECT_EQ(failed.problems.at(0).kind, policy::view::ProblemKind::kResourceDown);
+  EXPECT_EQ(failed.problems.at(0).id, "resource-down");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "policy/render/view_messages.h"
 #include "policy/render/view_text.h"
 #include "policy/view/build_view.h"
+#include "tests/unit/crmd/health/judged.h"
 #include "tests/unit/policy/cluster.h"
 
 namespace systole::policy::render {
@@ -18,52 +19,57 @@ view::View failed_start(const std::string& exit_reason) {
                         .history_a = history("web", done("web", "start", 1, 1))};
   view::View view = view::build_view(plan_for(cluster).plan);
   view.failures.at(0).exit_reason = exit_reason;
-  return view;
+  return judged(view);
 }
 
 TEST(ViewText, NamesTheRemedyOfEachRefusal_EvenWithoutSuchAPlannedAction) {
   constexpr auto kReason = model::WaitReason::kInterlock;
-  const view::View view = view::build_view(plan_for(Cluster{}.xml()).plan, {},
-                                           {{"db@a", {kReason, "old", "promote", "b"}},
-                                            {"ip@a", {kReason, "", "start", "b"}},
-                                            {"vm@a", {kReason, "", "migrate_to", ""}},
-                                            {"web@a", {model::WaitReason::kBatchLimit}}});
+  const view::View view = judged(view::build_view(plan_for(Cluster{}.xml()).plan, {},
+                                                  {{"db@a", {kReason, "old", "promote", "b"}},
+                                                   {"ip@a", {kReason, "", "start", "b"}},
+                                                   {"vm@a", {kReason, "", "migrate_to", ""}},
+                                                   {"web@a", {model::WaitReason::kBatchLimit}}}));
   ASSERT_EQ(view.problems.size(), 3U);
   EXPECT_EQ(view.problems[0].node, "b");
-  EXPECT_THAT(problem_message(view, view.problems[0]), HasSubstr("systole claims release old b"));
-  EXPECT_THAT(problem_message(view, view.problems[1]), HasSubstr("systole fence node b"));
-  EXPECT_THAT(problem_message(view, view.problems[2]), HasSubstr("systole cluster unblock"));
+  EXPECT_THAT(view.problems[0].message, HasSubstr("systole claims release old b"));
+  EXPECT_THAT(view.problems[1].message, HasSubstr("systole fence node b"));
+  EXPECT_THAT(view.problems[2].message, HasSubstr("systole cluster unblock"));
+}
+
+std::string message_of(std::string_view id, const view::View& view) {
+  const std::vector<view::Problem> problems = judged(view).problems;
+  const auto found = std::ranges::find(problems, id, &view::Problem::id);
+  return found == problems.end() ? "no such problem" : found->message;
 }
 
 TEST(ViewMessages, NameTheCleanupOfAFailureOnceItsResourceRunsAgain) {
   view::View view;
   view.resources.emplace_back().configured_id = view.failures.emplace_back().resource = "web";
-  const view::Problem problem{.kind = view::ProblemKind::kOperationFailed, .subject = 0};
   view.resources[0].state = view::ResourceState::kFailed;
-  EXPECT_THAT(problem_message(view, problem), ::testing::Not(HasSubstr("cleanup")));
+  EXPECT_THAT(message_of("operation-failed", view), ::testing::Not(HasSubstr("cleanup")));
   view.resources[0].state = view::ResourceState::kRunning;
-  EXPECT_THAT(problem_message(view, problem), HasSubstr("(systole cleanup web forgets"));
+  EXPECT_THAT(message_of("operation-failed", view), HasSubstr("(systole cleanup web forgets"));
 }
 
 std::string first_mirror_message(view::View view, std::vector<view::MirrorCopy> copies) {
   view.mirror_copies = std::move(copies);
-  return problem_message(view, {.kind = view::ProblemKind::kMirrorNotCurrent, .subject = 0});
+  return message_of("mirror-not-current", view);
 }
 
 TEST(ViewText, NamesTheIdleCopyOfASplitBrainAsTheOneToDiscard) {
   const std::vector<view::MirrorCopy> split = {{"db", "a", "standalone", {}},
                                                {"db", "b", "standalone", {}}};
   Cluster cluster{.resources = "<group id='db'>" + primitive("ip") + "</group>"};
-  EXPECT_THAT(first_mirror_message(view::build_view(plan_for(cluster).plan), split),
+  EXPECT_THAT(first_mirror_message(judged(view::build_view(plan_for(cluster).plan)), split),
               Not(HasSubstr("discard")));
   cluster.history_a = history("ip", done("ip", "start", 1));
-  EXPECT_THAT(first_mirror_message(view::build_view(plan_for(cluster).plan), split),
+  EXPECT_THAT(first_mirror_message(judged(view::build_view(plan_for(cluster).plan)), split),
               HasSubstr("systole mirror discard db b)"));
 }
 
 TEST(ViewText, SaysWhatADisconnectedCopyWaitsFor) {
   const view::MirrorCopy copy{"db", "a", "disconnected", {}};
-  view::View view = view::build_view(plan_for(Cluster{}.xml()).plan);
+  view::View view = judged(view::build_view(plan_for(Cluster{}.xml()).plan));
   EXPECT_THAT(first_mirror_message(view, {copy, {"db", "b", "current", {}}}),
               testing::EndsWith("cannot take over"));
   view.nodes.at(1).state = view::NodeState::kUnclean;
@@ -78,7 +84,7 @@ TEST(ViewText, HasServicesThenProblemsThenActionsThenTables) {
   const Cluster cluster{
       .resources = "<group id='site'>" + primitive("ip") + primitive("web") + "</group>",
       .history_a = history("ip", done("ip", "start", 1))};
-  EXPECT_EQ(view_text(view::build_view(plan_for(cluster).plan)),
+  EXPECT_EQ(view_text(judged(view::build_view(plan_for(cluster).plan))),
             "Cluster has resources DOWN (DC a, quorum, fencing disabled)\n"
             "\n"
             "HEALTH  SERVICE  STATE    NODE  ADDRESS  MIRROR  STANDBY  NOTES\n"
@@ -116,7 +122,7 @@ TEST(ViewText, EscapesControlCharacters) {
 view::View with_attributes(const std::string& of_a, const std::string& of_b) {
   std::string xml = Cluster{.attributes_a = of_a}.xml();
   xml.insert(xml.rfind("</instance_attributes>"), of_b);
-  return view::build_view(plan_for(xml).plan);
+  return judged(view::build_view(plan_for(xml).plan));
 }
 
 TEST(ViewText, NamesTheVersions_WithoutChangingTheHealth) {

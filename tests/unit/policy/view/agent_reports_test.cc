@@ -6,11 +6,11 @@
 
 #include "lib/base/strings.h"
 #include "policy/render/view_json.h"
-#include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 #include "policy/render/view_text.h"
 #include "policy/view/build_view.h"
 #include "policy/view/witness.h"
+#include "tests/unit/crmd/health/judged.h"
 #include "tests/unit/policy/cluster.h"
 
 namespace systole::policy::view {
@@ -41,7 +41,7 @@ class AgentReports : public testing::Test {
         .history_b = runs};
     std::string xml = cluster.xml();
     xml.insert(xml.rfind("</instance_attributes>"), of_b);
-    view_ = build_view(plan_for(xml).plan);
+    view_ = judged(build_view(plan_for(xml).plan));
   }
 
   void mirror(const std::string& of_a, const std::string& of_b = "",
@@ -57,10 +57,10 @@ class AgentReports : public testing::Test {
   std::string kinds() const {
     std::vector<std::string> names(view_.problems.size());
     std::ranges::transform(view_.problems, names.begin(),
-                           [](const Problem& each) { return render::name_of(each.kind); });
+                           [](const Problem& each) { return render::kind_of(each); });
     return base::join(names, " ");
   }
-  std::string text() const { return render::view_text(view_); }
+  std::string text() const { return render::view_text(judged(view_)); }
 
   const std::string unserved_ = nvpair("systole-unserved-agent", "tcp/192.0.2.1:80");
   std::string service_ = "db";
@@ -113,7 +113,8 @@ TEST_F(AgentReports, NamesTheCommandThatEndsTheWait) {
   view_.nodes.at(1).state = NodeState::kUnclean;
   EXPECT_THAT(text(), HasSubstr("only then run systole fence confirm b"));
   view_.cluster.quorate = false;
-  EXPECT_THAT(render::waiting_messages(view_, "db").at(0), HasSubstr("cluster unblock --confirm"));
+  EXPECT_THAT(crmd::health::waiting_messages(view_, "db").at(0),
+              HasSubstr("cluster unblock --confirm"));
 }
 
 TEST_F(AgentReports, ShowsAFailedFencingWithAWitness_OnlyWhileTheNodeIsLost) {
@@ -122,9 +123,11 @@ TEST_F(AgentReports, ShowsAFailedFencingWithAWitness_OnlyWhileTheNodeIsLost) {
   add_witness({.urls = {"https://w"}, .reports = {{"a", report}, {"b", report}}}, view_);
   const FailedFencing failure{"b", "reboot", "the witness does not answer", {}};
   add_failed_fencings({failure}, view_);
+  view_ = judged(view_);
   EXPECT_EQ(kinds(), "");
   view_.nodes.at(1).state = NodeState::kUnclean;
   add_failed_fencings({failure}, view_);
+  view_ = judged(view_);
   EXPECT_THAT(text(), HasSubstr("does not answer (remove the cause, or power b off and only then "
                                 "run systole cluster unblock --confirm on a)"));
 }
@@ -208,7 +211,7 @@ View view_of_drbd(const std::string& clone, const std::string& agent) {
                                                        attributes, "</primitive></clone>"),
                                 .history_a = runs,
                                 .history_b = runs};
-  return build_view(plan_for(cluster.xml()).plan);
+  return judged(build_view(plan_for(cluster.xml()).plan));
 }
 
 TEST(UnconvertedMirror, IsOneProblem_AndKeepsRunning) {
@@ -216,9 +219,8 @@ TEST(UnconvertedMirror, IsOneProblem_AndKeepsRunning) {
   EXPECT_EQ(view.health, Health::kDegraded);
   EXPECT_TRUE(view.planned_actions.empty());
   ASSERT_EQ(view.problems.size(), 1U);
-  EXPECT_EQ(render::name_of(view.problems[0].kind), "unconverted_mirror");
-  EXPECT_THAT(render::problem_message(view, view.problems[0]),
-              HasSubstr("run systole mirror convert db)"));
+  EXPECT_EQ(view.problems[0].id, "mirror-can-lose-writes");
+  EXPECT_THAT(view.problems[0].message, HasSubstr("run systole mirror convert db)"));
 }
 
 TEST(UnconvertedMirror, IsNeitherAConvertedOneNorTheUsersOwnDrbd) {

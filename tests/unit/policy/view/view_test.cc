@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "policy/view/build_view.h"
+#include "tests/unit/crmd/health/judged.h"
 #include "tests/unit/policy/cluster.h"
 
 namespace systole::policy::view {
@@ -19,7 +20,7 @@ constexpr std::string_view kLostB = "uname='b' in_ccm='false' crmd='offline' joi
 
 /// The plan is destroyed before the view is used.
 View view_of(const std::string& xml, const std::vector<NodeStorage>& storage = {}) {
-  return build_view(plan_for(xml).plan, storage);
+  return judged(build_view(plan_for(xml).plan, storage));
 }
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {
@@ -42,9 +43,9 @@ Fixture web_on_a() {
   return {.resources = primitive("web"), .history_a = started("web")};
 }
 
-std::vector<ProblemKind> problem_kinds(const View& view) {
-  std::vector<ProblemKind> kinds(view.problems.size());
-  std::ranges::transform(view.problems, kinds.begin(), &Problem::kind);
+std::vector<std::string_view> problem_kinds(const View& view) {
+  std::vector<std::string_view> kinds(view.problems.size());
+  std::ranges::transform(view.problems, kinds.begin(), &Problem::id);
   return kinds;
 }
 
@@ -112,8 +113,7 @@ TEST(View, HasTheFailureAndItsTime) {
       "web", done("web", "start", 1) + at_time(done("web", "monitor", 2, 7, 0, 10000), "1000"));
   cluster.attributes_a = nvpair("fail-count-web#monitor_10000", "2");
   const View view = view_of(cluster.xml());
-  EXPECT_THAT(problem_kinds(view),
-              ElementsAre(ProblemKind::kResourceDown, ProblemKind::kOperationFailed));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("resource-down", "operation-failed"));
   EXPECT_EQ(view.problems.at(0).since, Time(std::chrono::seconds(1000)));
   EXPECT_EQ(view.failures.at(0).exit_code, model::ExitCode::kNotRunning);
   EXPECT_EQ(view.failures.at(0).interval, std::chrono::seconds(10));
@@ -142,9 +142,7 @@ TEST(View, IsDown_WhenTheNodeOfAResourceIsUnclean) {
   const Fixture cluster{.resources = primitive("web"), .history_b = started("web")};
   const View view = view_of(
       replaced(replaced(cluster.xml(), kStateOfB, kLostB), "value='false'", "value='true'"));
-  EXPECT_THAT(problem_kinds(view),
-              ElementsAre(ProblemKind::kResourceDown, ProblemKind::kNoFenceDevice,
-                          ProblemKind::kNodeUnclean));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("resource-down", "no-fence-device", "node-unclean"));
   EXPECT_EQ(view.resources.at(0).state, ResourceState::kUnknown);
   EXPECT_FALSE(view.nodes.at(1).can_be_fenced) << "there is no fence device";
 }
@@ -163,7 +161,7 @@ TEST(View, IsDegraded_WithoutQuorum) {
   Fixture cluster = web_on_a();
   cluster.quorate = false;
   const View view = view_of(cluster.xml());
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kNoQuorum));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("no-quorum"));
   EXPECT_EQ(view.planned_actions.at(0).kind, ActionKind::kStop);
 }
 
@@ -171,7 +169,7 @@ TEST(View, IsDegraded_WhenANodeIsInStandby) {
   Fixture cluster = web_on_a();
   cluster.attributes_a = nvpair("standby", "on");
   const View view = view_of(cluster.xml());
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kNodeStandby));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("node-standby"));
   EXPECT_EQ(view.planned_actions.at(0).from_node, "a");
   EXPECT_EQ(view.planned_actions.at(0).node, "b");
 }
@@ -180,7 +178,7 @@ TEST(View, ReportsMaintenanceOnce) {
   Fixture cluster = web_on_a();
   cluster.resources += primitive("stopped-by-hand");
   cluster.properties = nvpair("maintenance-mode", "true");
-  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre(ProblemKind::kClusterMaintenance));
+  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre("cluster-maintenance"));
 }
 
 std::string with_fencing(const Fixture& cluster) {
@@ -190,13 +188,13 @@ std::string with_fencing(const Fixture& cluster) {
 TEST(View, ReportsThatNothingIsManaged_WhenFencingHasNoDevice) {
   const View view = view_of(with_fencing(web_on_a()));
   EXPECT_EQ(view.health, Health::kDegraded);
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kNoFenceDevice));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("no-fence-device"));
   EXPECT_FALSE(view.resources.at(0).managed);
 }
 
 TEST(View, IsDown_WhenAResourceCannotStartWithoutAFenceDevice) {
   EXPECT_THAT(problem_kinds(view_of(with_fencing({.resources = primitive("web")}))),
-              ElementsAre(ProblemKind::kResourceDown, ProblemKind::kNoFenceDevice));
+              ElementsAre("resource-down", "no-fence-device"));
 }
 
 TEST(View, NeedsNoFenceDevice_WithAWatchdog) {
@@ -214,7 +212,7 @@ TEST(View, ExpectsAFrozenResourceToKeepRunning_WhenItsTicketIsLost) {
   const View view = view_of(cluster.xml());
   EXPECT_TRUE(view.resources.at(0).should_run());
   EXPECT_FALSE(view.resources.at(1).should_run());
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kResourceBlocked));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("resource-blocked"));
 }
 
 TEST(View, ReportsANodeThatALostTicketFences) {
@@ -223,7 +221,7 @@ TEST(View, ReportsANodeThatALostTicketFences) {
   cluster.constraints = "<rsc_ticket id='t' rsc='web' ticket='site' loss-policy='fence'/>";
   const View view = view_of(with_fencing(cluster));
   EXPECT_EQ(view.nodes.at(0).state, NodeState::kUnclean);
-  EXPECT_THAT(problem_kinds(view), Contains(ProblemKind::kNodeUnclean));
+  EXPECT_THAT(problem_kinds(view), Contains("node-unclean"));
 }
 
 TEST(View, IsDown_WhenAFailedStopBlocksAResource) {
@@ -231,28 +229,27 @@ TEST(View, IsDown_WhenAFailedStopBlocksAResource) {
   cluster.history_a = history("web", done("web", "stop", 2, 1));
   const View view = view_of(cluster.xml());
   EXPECT_EQ(view.health, Health::kDown);
-  EXPECT_THAT(problem_kinds(view), Contains(ProblemKind::kResourceBlocked));
+  EXPECT_THAT(problem_kinds(view), Contains("resource-blocked"));
 }
 
 TEST(View, ReportsAResourceOnTwoNodes) {
   Fixture cluster = web_on_a();
   cluster.history_b = started("web");
-  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre(ProblemKind::kMultipleActive));
+  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre("multiple-active"));
 }
 
 TEST(View, IsDegraded_ByStorageNotices) {
   const std::vector<NodeStorage> storage = {{"b", {"/conflict-1"}, "No space left on device"}};
   const View view = view_of(web_on_a().xml(), storage);
   EXPECT_EQ(view.health, Health::kDegraded);
-  EXPECT_THAT(problem_kinds(view),
-              ElementsAre(ProblemKind::kConfigurationConflict, ProblemKind::kDiskError));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("configuration-conflict", "disk-error"));
   EXPECT_THAT(problem_kinds(view_of(replaced(web_on_a().xml(), kStateOfB, kLostB), storage)),
-              ElementsAre(ProblemKind::kNodeOffline, ProblemKind::kConfigurationConflict));
+              ElementsAre("node-offline", "configuration-conflict"));
 }
 
 TEST(View, JudgesAnAnonymousCloneAsAWhole) {
   Fixture cluster{.resources = clone_of_db()};
-  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre(ProblemKind::kResourceDown));
+  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre("resource-down"));
   cluster.history_a = started("db");
   const View view = view_of(cluster.xml());
   EXPECT_EQ(view.health, Health::kDegraded);
@@ -266,7 +263,7 @@ TEST(View, IsDown_WhenAUniqueInstanceIsStopped) {
   const Fixture cluster{.resources = clone_of_db(meta("globally-unique", "true")),
                         .history_a = started("db:0")};
   const View view = view_of(cluster.xml());
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kResourceDown));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("resource-down"));
   EXPECT_EQ(view.problems.at(0).resource, "db:1");
 }
 
@@ -276,7 +273,7 @@ TEST(View, IsDown_UntilAnInstanceIsPromoted) {
                   .history_a = started("db"),
                   .history_b = started("db")};
   EXPECT_EQ(view_of(cluster.xml()).health, Health::kDown);
-  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre(ProblemKind::kNotPromoted));
+  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre("not-promoted"));
   Fixture demoted = cluster;
   demoted.resources = clone_of_db(meta("promotable", "true") + meta("target-role", "Unpromoted"));
   EXPECT_EQ(view_of(demoted.xml()).health, Health::kHealthy);
@@ -284,7 +281,7 @@ TEST(View, IsDown_UntilAnInstanceIsPromoted) {
   const View view = view_of(cluster.xml());
   // The instance on b has no promotion score.
   EXPECT_EQ(view.health, Health::kDegraded);
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kNoStandby));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("no-standby"));
   EXPECT_EQ(view.resources.at(1).role, Role::kPromoted);
   EXPECT_EQ(view.resources.at(2).role, Role::kUnpromoted);
 }
@@ -294,13 +291,13 @@ TEST(View, CountsTheReplicasOfABundle) {
                         .history_a = started("b-podman-0")};
   const View view = view_of(cluster.xml());
   EXPECT_THAT(resource_ids(view), ElementsAre("b", "b-podman-0", "b-podman-1"));
-  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kInstancesMissing));
+  EXPECT_THAT(problem_kinds(view), ElementsAre("instances-missing"));
   EXPECT_EQ(view.resources.at(2).instance, 1);
 }
 
 TEST(View, DoesNotMissTheGuestNodeOfADisabledMachine) {
   Fixture cluster{.resources = primitive("vm", meta("remote-node", "guest"))};
-  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), Contains(ProblemKind::kNodeOffline));
+  EXPECT_THAT(problem_kinds(view_of(cluster.xml())), Contains("node-offline"));
   cluster.resources =
       primitive("vm", meta("remote-node", "guest") + meta("target-role", "Stopped"));
   const View view = view_of(cluster.xml());

@@ -169,7 +169,7 @@ class Check(WithWitness):
     def test_finds_what_keeps_the_witness_from_fencing(self):
         """Each cause has one rule."""
         self.assertEqual(set(self.findings(cib(WELL, WELL, resources=PROGRAM))) - {"no-monitor", "no-stickiness"},
-                         {"witness-uncovered"})
+                         {"witness-uncovered", "resource-down"})
         self.assertIn("does not cover app", self.findings(cib(WELL, WELL, resources=PROGRAM + IPMI))["fence-shares-power"])
         self.assertIn("fence add witness", self.findings(cib(WELL, f"{WELL} trouble=missing"))["fencing-broken"])
         self.assertIn("witness-node-count", self.findings(cib(WELL, WELL, None)))

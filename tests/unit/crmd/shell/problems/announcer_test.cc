@@ -72,9 +72,9 @@ TEST_F(Announcing, ReportsAnUnconvertedMirror_AlthoughNoCopyReports) {
         base::cat("<lrm_resource ", head, policy::done("db-drbd", "start", 1), "</lrm_resource>");
   };
   use("provider='linbit' type='drbd'");
-  EXPECT_EQ(pass("", ""), Tasks{"unconverted-mirror"});
+  EXPECT_EQ(pass("", ""), Tasks{"mirror-can-lose-writes"});
   use("provider='systole' type='mirror'");
-  EXPECT_EQ(pass("", ""), Tasks{"unconverted-mirror-ended"});
+  EXPECT_EQ(pass("", ""), Tasks{"mirror-can-lose-writes-ended"});
 }
 
 TEST_F(Announcing, IgnoresAShortProblemAndAShortRecovery) {

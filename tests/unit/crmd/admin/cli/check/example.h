@@ -74,6 +74,8 @@ struct Example {
   std::vector<history::Event> events;
   std::optional<facts::SurvivedSilence> silence;
   bool whole_cib = true;
+  /// The problems of the status. If absent, they come from the CIB.
+  std::optional<std::vector<policy::view::Problem>> problems{std::in_place};
 
   static corosync_conf::Settings two_nodes() {
     corosync_conf::Settings settings;
@@ -116,6 +118,8 @@ struct Example {
     facts.whole_cib = whole_cib;
     facts.silences.longest = silence;
     add_fencing(cib.root(), facts);
+    add_problems(cib.root(), {}, facts);
+    if (problems) facts.problems = *problems;
     add_history(events, facts);
     return use(facts);
   }
