@@ -132,7 +132,7 @@ endfunction()
 # Optimizes a target less, or for size, if its speed does not matter.
 function(systole_optimize name)
   # The commands are the largest part of the packages, and mostly wait for other machines. The others here mostly wait too.
-  string(JOIN "|" large "agents/(guard|native/mirror|tester)" "crmd/(admin|dashboard|observer|recorder|supervisor)"
+  string(JOIN "|" large "agents/(guard|native/mirror|tester)" "crmd/(admin|dashboard|observer|recorder|supervisor|survey)"
               "fencing/(shell|tools|witness)" "lib/(client|import)")
   # Several programs use only a part of these, and the linker can drop only whole sections.
   string(JOIN "|" partly_used "^lib/" "^agents/(executor/shell|native/(common|lvs|network))$" "^crmd/(facts|prediction|tools)$"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "fencing/shell/standing.h"
 #include "lib/base/strings.h"
 #include "lib/client/cib_client.h"

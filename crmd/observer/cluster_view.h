@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/observer/node/survey.h"
+#include "crmd/survey/node/survey.h"
 #include "lib/base/result.h"
 
 namespace systole::observer {

@@ -7,12 +7,12 @@
 #include <cerrno>
 #include <cstdio>
 
-#include "crmd/observer/core/paths.h"
-#include "crmd/observer/node/host_name.h"
-#include "crmd/observer/node/inspection.h"
-#include "crmd/observer/node/owners.h"
 #include "crmd/observer/observer.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/core/paths.h"
+#include "crmd/survey/node/host_name.h"
+#include "crmd/survey/node/inspection.h"
+#include "crmd/survey/node/owners.h"
+#include "crmd/survey/request.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cluster/corosync_group.h"

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "crmd/observer/node/host_name.h"
-#include "crmd/observer/node/inspection.h"
+#include "crmd/survey/node/host_name.h"
+#include "crmd/survey/node/inspection.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/process/boot_clock.h"

@@ -8,8 +8,8 @@
 #include "crmd/observer/cluster_view.h"
 #include "crmd/observer/core/exchange.h"
 #include "crmd/observer/core/report_filter.h"
-#include "crmd/observer/memory_store.h"
-#include "crmd/observer/node/file_watch.h"
+#include "crmd/observer/file_watch.h"
+#include "crmd/survey/node/memory_store.h"
 #include "lib/cluster/cluster.h"
 #include "lib/daemon/event_loop.h"
 

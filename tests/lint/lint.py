@@ -21,7 +21,7 @@ CORE_PARTS = [f"crmd/core/{part}" for part in
 COMMAND_PARTS = ["crmd/admin/change", "crmd/admin/machines", "crmd/admin/mirrors", "crmd/admin/fences",
                  "crmd/admin/services", "crmd/admin/backups"]
 BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native",
-                  "crmd/observer/core", "crmd/observer/request.h"]
+                  "crmd/survey"]
 
 # Folder -> folders whose headers it may include (itself always). The longest matching prefix holds.
 LAYERS = {
@@ -67,9 +67,10 @@ LAYERS = {
     # The row of each command's folder. No command may use another, or the dashboard.
     "crmd/admin/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "crmd/health", "crmd/what_if", "agents/tester"],
     "crmd/recorder": ["lib", "policy"],
-    "crmd/observer/core": ["lib/base", "lib/model"],
-    "crmd/observer": ["lib", "agents/native/mirror/control/resource_text.h", "crmd/admin/machines/unit.h",
-                      "fencing/shell/standing.h"],
+    "crmd/survey/core": ["lib/base", "lib/model"],
+    "crmd/survey": ["lib", "agents/native/mirror/control"],
+    "crmd/observer/core": ["lib/base", "lib/model", "crmd/survey/core"],
+    "crmd/observer": ["lib", "crmd/survey", "fencing/shell"],
     "crmd/tickler/core": ["lib/base"],
     "crmd/tickler": ["lib"],
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction", "crmd/what_if"],
@@ -101,7 +102,7 @@ RESTRICTED = {
 }
 
 CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "crmd/health", "agents/executor/core", "fencing/core",
-         "agents/native/mirror/core", "fencing/witness/core", "crmd/observer/core", "crmd/tickler/core")
+         "agents/native/mirror/core", "fencing/witness/core", "crmd/survey/core", "crmd/observer/core", "crmd/tickler/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.

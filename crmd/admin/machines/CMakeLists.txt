@@ -1,6 +1,3 @@
-# The output of `systemctl show`, which the observer reads too.
-systole_library(crmd_admin_machines_unit SOURCES unit.cc DEPS lib_base)
-
 # Work on the machines of a cluster: connections, steps and their runner.
 systole_library(crmd_admin_machines
   SOURCES
@@ -32,7 +29,7 @@ systole_library(crmd_admin_machines
     unit_survey.cc
     watched_paths.cc
     witness_files.cc
-  DEPS crmd_admin_machines_unit crmd_observer_request crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
+  DEPS crmd_survey_request crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
 )
 
 install(PROGRAMS set_id.py DESTINATION share/systole RENAME set-id)

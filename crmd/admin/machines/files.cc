@@ -10,7 +10,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "crmd/observer/core/paths.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/store/durable_file.h"

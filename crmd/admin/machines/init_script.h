@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/admin/machines/unit.h"
+#include "crmd/survey/core/unit.h"
 
 namespace systole::crmd::machines {
 

@@ -2,7 +2,7 @@
 
 #include "crmd/admin/machines/machine.h"
 #include "crmd/admin/machines/runner.h"
-#include "crmd/admin/machines/unit.h"
+#include "crmd/survey/core/unit.h"
 #include "lib/xml/element.h"
 
 /// The units of systemd that only the cluster may start.

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "crmd/admin/machines/unit_survey.h"
-#include "crmd/observer/core/paths.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::machines {

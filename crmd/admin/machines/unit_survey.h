@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/admin/machines/unit.h"
+#include "crmd/survey/core/unit.h"
 #include "lib/base/result.h"
 
 /// Finds out what else on a node would start a resource of the cluster, for `service add` and

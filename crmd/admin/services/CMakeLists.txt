@@ -42,6 +42,6 @@ systole_library(crmd_admin_services
     comparison.cc
     guest_definition.cc
     standby_review.cc
-  DEPS agents_native_health_target crmd_admin_mirrors crmd_observer_request
+  DEPS agents_native_health_target crmd_admin_mirrors crmd_survey_request
   SYSTEM PkgConfig::YAML_CPP
 )

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "crmd/admin/machines/corosync_key.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "crmd/admin/machines/machine.h"
-#include "crmd/observer/core/service.h"
+#include "crmd/survey/core/service.h"
 #include "lib/model/readiness.h"
 #include "policy/view/view.h"
 

@@ -12,7 +12,7 @@
 #include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/machines/witness_files.h"
 #include "crmd/admin/services/large_file.h"
-#include "crmd/observer/core/paths.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/process/child.h"

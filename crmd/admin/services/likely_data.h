@@ -4,7 +4,7 @@
 #include <string>
 
 #include "crmd/admin/machines/machine.h"
-#include "crmd/observer/core/service.h"
+#include "crmd/survey/core/service.h"
 
 namespace systole::crmd::services {
 

@@ -5,7 +5,7 @@
 
 #include "crmd/admin/services/cluster_files.h"
 #include "crmd/admin/services/kind.h"
-#include "crmd/observer/core/paths.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {

@@ -6,8 +6,8 @@
 
 #include "crmd/admin/machines/witness_files.h"
 #include "crmd/admin/services/file_copies.h"
-#include "crmd/observer/core/paths.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/core/paths.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {

@@ -6,7 +6,7 @@
 #include "crmd/admin/services/comparison.h"
 #include "crmd/admin/services/likely_data.h"
 #include "crmd/admin/services/settings_copy.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 

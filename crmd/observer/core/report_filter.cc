@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "crmd/observer/core/paths.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
 
 namespace systole::observer {

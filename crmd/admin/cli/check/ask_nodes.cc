@@ -11,7 +11,7 @@
 #include "crmd/admin/machines/watched_paths.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/needed_files.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 #include "lib/model/agent_traits.h"
 #include "lib/ocf/unit_name.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/services/comparison.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::check_command {

@@ -10,7 +10,7 @@
 
 #include "crmd/admin/cli/cluster/link_state.h"
 #include "crmd/admin/machines/timeouts.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {

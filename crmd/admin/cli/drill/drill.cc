@@ -13,7 +13,7 @@
 #include "crmd/admin/fences/race.h"
 #include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/services/comparison.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"

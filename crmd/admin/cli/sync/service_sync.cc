@@ -9,8 +9,8 @@
 #include "crmd/admin/services/candidates.h"
 #include "crmd/admin/services/comparison.h"
 #include "crmd/admin/services/guest_definition.h"
-#include "crmd/observer/core/paths.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/core/paths.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::sync_command {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "crmd/admin/machines/running_cluster.h"
-#include "crmd/observer/core/service.h"
+#include "crmd/survey/core/service.h"
 
 namespace systole::crmd::sync_command {
 

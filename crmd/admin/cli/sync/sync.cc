@@ -11,7 +11,7 @@
 #include "crmd/admin/machines/witness_files.h"
 #include "crmd/admin/services/cluster_files.h"
 #include "crmd/admin/services/comparison.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 

@@ -1,8 +1,8 @@
-#include "crmd/observer/core/comparison.h"
+#include "crmd/survey/core/comparison.h"
 
 #include <gmock/gmock.h>
 
-#include "crmd/observer/core/accounts.h"
+#include "crmd/survey/core/accounts.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 

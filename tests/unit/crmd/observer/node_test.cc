@@ -11,11 +11,11 @@
 #include <filesystem>
 #include <fstream>
 
-#include "crmd/observer/memory_store.h"
-#include "crmd/observer/node/host_name.h"
-#include "crmd/observer/node/inspection.h"
-#include "crmd/observer/node/open_events.h"
-#include "crmd/observer/node/processes.h"
+#include "crmd/observer/open_events.h"
+#include "crmd/survey/node/host_name.h"
+#include "crmd/survey/node/inspection.h"
+#include "crmd/survey/node/memory_store.h"
+#include "crmd/survey/node/processes.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/process/unique_fd.h"

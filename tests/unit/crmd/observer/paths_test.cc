@@ -1,9 +1,9 @@
-#include "crmd/observer/core/paths.h"
+#include "crmd/survey/core/paths.h"
 
 #include <gmock/gmock.h>
 
-#include "crmd/observer/core/memory.h"
 #include "crmd/observer/core/watch_budget.h"
+#include "crmd/survey/core/memory.h"
 #include "lib/base/strings.h"
 
 namespace systole::observer {

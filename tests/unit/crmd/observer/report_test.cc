@@ -2,7 +2,7 @@
 
 #include "crmd/observer/core/exchange.h"
 #include "crmd/observer/core/report_filter.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 #include "lib/xml/document.h"
 

@@ -1,9 +1,9 @@
 // The observer of a fake machine. It runs the real comparison. Every service uses /etc/nginx,
 // /etc/hosts, and the paths in the entry "used paths" of Host::memory.
 
-#include "crmd/observer/core/accounts.h"
-#include "crmd/observer/core/comparison.h"
-#include "crmd/observer/request.h"
+#include "crmd/survey/core/accounts.h"
+#include "crmd/survey/core/comparison.h"
+#include "crmd/survey/request.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "tests/unit/crmd/admin/machines/fake_world.h"

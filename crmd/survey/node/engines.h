@@ -1,0 +1,34 @@
+#pragma once
+
+#include <vector>
+
+#include "crmd/survey/core/comparison.h"
+#include "crmd/survey/node/file_collector.h"
+
+/// What Compose projects and guests need. Nothing here starts the daemon of Docker or libvirt.
+namespace systole::observer {
+
+/// The results of a look at the members of one service on its serving node.
+struct Description {
+  Inventory& needs;
+  FileCollector& files;
+  std::vector<LocalData> local_data{};
+  std::vector<Listener> published_ports{};
+  std::vector<pid_t> host_network_processes{};  ///< of containers
+};
+
+void describe_project(Survey& survey, const Member& member, Description& description);
+/// Asks the agent about a project without containers. That reads the file, also on a mount.
+void describe_project_file(Survey& survey, const Member& member, Description& description);
+void describe_guest(Survey& survey, const Member& member, Description& description);
+
+/// These add to `found` what this node has of `needs`.
+void inspect_docker(Survey& survey, const Inventory& needs, Inventory& found);
+void inspect_libvirt(Survey& survey, const Inventory& needs, Inventory& found);
+
+/// The name of the container that publishes a port; empty if there is none. Nothing if the
+/// container is the service's own.
+std::optional<std::string> foreign_container_with(Survey& survey, const Service& service,
+                                                  const Listener& listener);
+
+}  // namespace systole::observer

@@ -1,0 +1,180 @@
+#include "crmd/survey/node/file_collector.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "crmd/survey/core/paths.h"
+#include "lib/base/strings.h"
+
+namespace systole::observer {
+
+bool is_compared_entry(const std::string& path, File::Type type) {
+  // Debian's web servers and PHP use a file in such a folder only through a link.
+  if (type == File::Type::kOther || path.ends_with("-available")) return false;
+  return classify(path) == PathClass::kOrdinary &&
+         (type != File::Type::kFolder || classify(path + "/") == PathClass::kOrdinary);
+}
+
+FileCollector::FileCollector(Survey& survey, const Usage& usage, Inventory& inventory)
+    : survey_(survey), usage_(usage), inventory_(inventory) {
+  for (const auto& each : usage.written) {
+    if (lies_in_any(each.first, "/var/lib /var/spool") &&
+        !lies_in_any(each.first, data_directories_))
+      data_directories_.push_back(data_directory_of(each.first, survey.cluster().mounts));
+  }
+}
+
+File* FileCollector::add_entry(const std::string& path, bool is_demanded) {
+  if (const auto known = inventory_.files.find(path); known != inventory_.files.end())
+    return &known->second;
+  if (path.empty()) return nullptr;
+  if (!is_demanded && (classify(path) != PathClass::kOrdinary || usage_.written.contains(path) ||
+                       lies_in_any(path, data_directories_)))
+    return nullptr;
+  if (inventory_.files.size() >= (is_demanded ? 2 : 1) * kMostFiles) {
+    inventory_.is_complete = false;
+    return nullptr;
+  }
+  File file = survey_.describe_file(path, true);
+  if (file.type == File::Type::kAbsent || file.type == File::Type::kOther) return nullptr;
+  if (!is_demanded && !is_compared_entry(path, file.type)) return nullptr;
+  if (file.type == File::Type::kFile && file.digest.empty()) inventory_.is_complete = false;
+  return &(inventory_.files[path] = std::move(file));
+}
+
+std::string FileCollector::follow(const std::string& path) {
+  const Disk::Resolved found = survey_.disk().resolve(path);
+  for (const std::string& link : found.links) {
+    if (!lies_in_any(link, "/bin /lib /lib64 /sbin")) add_entry(link);
+  }
+  if (found.place == Disk::Place::kNetwork) add_entry(found.path);
+  return found.is_readable() ? found.path : "";
+}
+
+void FileCollector::add_read(const std::string& path, const std::string& reader) {
+  if (classify(path) == PathClass::kTable) {
+    // This entry only tells the next serving node that the service reads the table.
+    inventory_.files[path] = {.type = survey_.describe_file(path, false).type, .reader = reader};
+    return;
+  }
+  File* file = add_entry(path);
+  if (file == nullptr) return;
+  file->reader = reader;
+  if (!lies_in_any(path, "/usr/lib /usr/share")) add_mentions(path, true);
+}
+
+void FileCollector::add_settings(const std::string& path) {
+  if (!path.starts_with('/') || classify(path) != PathClass::kOrdinary) return;
+  const std::string real = follow(path);
+  if (real == path && !survey_.disk().status_of(path)) {
+    inventory_.files.try_emplace(path);
+  } else {
+    add_tree(real, Tree::kSettings);
+  }
+}
+
+void FileCollector::add_named(const std::string& path) {
+  mentions_.insert(path);
+  if (!path.starts_with('/') || classify(path) != PathClass::kOrdinary) return;
+  // Other files there are a program's state, which it creates when it starts.
+  if (lies_in(path, "/var") && !lies_in(path, "/var/www") && !is_certificate(path)) return;
+  const std::string real = follow(path);
+  const bool is_new = !inventory_.files.contains(real);
+  File* file = add_entry(real);
+  if (file != nullptr && file->type == File::Type::kFolder) named_folders_.insert(real);
+  if (file == nullptr || !is_new) return;
+  if (file->type == File::Type::kFolder) file->owner = file->mode = "";
+  add_mentions(real, true);
+}
+
+void FileCollector::add_demanded(const std::string& path) {
+  const std::string real = follow(path);
+  if (real.empty()) return;
+  add_tree(real, Tree::kDemanded);
+  if (!survey_.disk().status_of(real)) inventory_.files.try_emplace(real);
+}
+
+void FileCollector::add_medium(const std::string& path) {
+  if (File* file = add_entry(follow(path), true)) file->owner = file->mode = "";
+}
+
+void FileCollector::add_folder(const std::string& path) {
+  if (survey_.describe_file(path, false).type != File::Type::kFolder) return;
+  if (File* file = add_entry(path, true)) file->mode = "";
+}
+
+void FileCollector::add_applications() {
+  std::set<std::string> roots;
+  std::set<std::string> in_use;
+  for (const auto& [path, file] : inventory_.files) {
+    const std::string root = file.reader.empty() ? "" : application_of(path, named_folders_);
+    if (root.empty()) continue;
+    roots.insert(root);
+    in_use.emplace(folder_of(path));
+  }
+  // The limit may cut these off, because everything that was used has its place already.
+  const bool was_complete = inventory_.is_complete;
+  add_application_folders(in_use);
+  add_application_folders(roots);
+  inventory_.is_complete = was_complete;
+}
+
+void FileCollector::add_application_folders(const std::set<std::string>& folders) {
+  std::deque<std::string> waiting(folders.begin(), folders.end());
+  for (; !waiting.empty() && inventory_.files.size() < kMostFiles; waiting.pop_front()) {
+    if (!walked_.insert(waiting.front()).second) continue;
+    for (std::string& entry : list_folder(waiting.front(), kMostFiles)) {
+      const auto status = survey_.disk().status_of(entry);
+      if (!status || !S_ISDIR(status->st_mode)) {
+        add_tree(entry, Tree::kApplication);
+      } else if (is_compared_entry(entry, File::Type::kFolder) &&
+                 walked_.size() + waiting.size() < 2 * kMostFiles) {
+        // The folder itself is not compared, because an application may make its own.
+        waiting.push_back(std::move(entry));
+      }
+    }
+  }
+}
+
+void FileCollector::add_tree(const std::string& path, Tree tree) {
+  File* file = add_entry(path, tree == Tree::kDemanded);
+  if (file == nullptr || !walked_.insert(path).second) return;
+  if (file->type == File::Type::kFile && tree == Tree::kSettings) add_mentions(path, false);
+  if (file->type == File::Type::kLink) {
+    const std::string real = follow(path);
+    const auto status = survey_.disk().status_of(real);
+    if (status && S_ISREG(status->st_mode))
+      add_tree(real, tree == Tree::kDemanded ? Tree::kApplication : tree);
+  }
+  if (file->type != File::Type::kFolder) return;
+  const std::vector<std::string> entries = list_folder(path, kMostFiles);
+  for (const std::string& entry : entries) add_tree(entry, tree);
+  file->is_listed = inventory_.files.size() < kMostFiles && entries.size() < kMostFiles &&
+                    std::ranges::none_of(entries, [&](const std::string& each) {
+                      return usage_.written.contains(each);
+                    });
+}
+
+void FileCollector::add_mentions(const std::string& path, bool only_certificates) {
+  const Contents::Summary* summary = survey_.summary_of(path);
+  if (summary == nullptr) return;
+  // A copy, because a file that names itself may be summarized again.
+  for (const std::string& each : std::vector(summary->mentions)) {
+    const bool is_needed =
+        is_certificate(each) ||
+        (!only_certificates && lies_in_any(each, "/etc /home /mnt /opt /srv /usr/local /var/www"));
+    if (is_needed) add_named(each);
+    // Without a link to the mirror, the standby would start on a directory of its own.
+    if (!is_needed && lies_in_any(each, "/var/lib /var/spool")) follow(normal_path(each));
+    if (each.starts_with("/var/cache/")) named_caches_.insert(normal_path(each));
+    if (each.find("log") != std::string::npos) mentions_.insert(each);
+  }
+}
+
+bool FileCollector::names_folder(std::string_view name) const {
+  return std::ranges::any_of(mentions_, [&](const std::string& each) {
+    return std::ranges::count(base::split(each, "/"), name) > 0;
+  });
+}
+
+}  // namespace systole::observer

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstdint>
+
+#include "crmd/survey/core/memory.h"
+#include "crmd/survey/node/survey.h"
+
+/// The two sides of the comparison, for the daemon and for the commands.
+namespace systole::observer {
+
+enum class Caller : std::uint8_t {
+  kDaemon,
+  kCommand,  ///< it may ask about a service that does not run
+};
+
+/// Whether it has units or agents, whose processes use the files and accounts of the node.
+bool has_watched_members(const Service& service);
+
+/// What the service needs on this node. Adds the open files to `memory`, and removes those that
+/// are gone.
+Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory);
+
+/// Compares this node with the serving one, and remembers the files that the service reads there.
+model::ServiceReadiness judge_standby(Survey& survey, const Service& service,
+                                      const Profile& profile, Memory& memory);
+
+/// Removes the files that are missing here, and those of former members.
+void forget_obsolete(Survey& survey, const Service& service, Usage& usage);
+
+/// A finding if the cluster's daemons cannot write their state. Corosync exits at the next change
+/// of the membership then.
+model::ReadinessFindings probe_system_disk(const std::string& node);
+
+}  // namespace systole::observer

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "crmd/survey/core/profile.h"
+
+namespace systole::observer {
+
+/// The databases of dpkg and ucf. They are read directly, because dpkg-query loads the lists of all
+/// packages into memory at each call. On a system without dpkg, no file has a package.
+class Packages {
+ public:
+  /// `state` is the folder that has dpkg/, apt/ and ucf/.
+  explicit Packages(std::string state = "/var/lib") : state_(std::move(state)) {}
+
+  /// Reads the databases again if they have changed.
+  void refresh();
+
+  /// Nothing unless it is installed.
+  std::optional<Package> find(const std::string& name) const;
+  /// Finds the packages of these paths in one pass, for the next two functions.
+  void look_up(const std::vector<std::string>& paths);
+  /// Empty if no package has the file. So it is for a settings file whose `md5` shows an edit.
+  std::string package_of(const std::string& path, const std::string& md5 = "") const;
+  /// The entries of /etc in which the packages have files that were built together with that of
+  /// `path`. The settings are often in another package than the unit, as with samba-common.
+  const std::set<std::string>& settings_beside(const std::string& path);
+
+ private:
+  struct Entry {
+    Package package{};
+    std::string source{};
+    std::string list{};  ///< the path of its list of files
+  };
+
+  void read_status();
+  void read_ucf();
+
+  std::string state_;
+  std::string stamp_;  ///< of the status file that was read
+  std::map<std::string, Entry> installed_;
+  std::map<std::string, std::string> shipped_md5_;          ///< by path
+  std::map<std::string, std::string, std::less<>> owners_;  ///< by path; empty for none
+  std::map<std::string, std::set<std::string>> settings_;   ///< by package
+};
+
+}  // namespace systole::observer

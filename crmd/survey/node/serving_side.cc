@@ -1,0 +1,294 @@
+#include <algorithm>
+
+#include "crmd/survey/core/paths.h"
+#include "crmd/survey/node/engines.h"
+#include "crmd/survey/node/host_name.h"
+#include "crmd/survey/node/inspection.h"
+#include "crmd/survey/node/owners.h"
+#include "lib/base/strings.h"
+
+namespace systole::observer {
+namespace {
+
+/// Makes the profile of one service.
+///
+/// The files that were seen in use are not enough. The service may have started before the
+/// observer, and the kernel does not report the links through which it has found a file. So its
+/// definition, its settings and the paths that these name are added.
+class Profiler {
+ public:
+  Profiler(Survey& survey, const Service& service, Memory& memory, ProcessSample sample)
+      : survey_(survey),
+        service_(service),
+        memory_(memory),
+        sample_(std::move(sample)),
+        profile_{service.name, survey.node().name, survey.key_id()},
+        files_(survey, memory.usage, profile_.needs),
+        description_{profile_.needs, files_} {}
+
+  Profile run(Caller caller, const std::optional<LocalData>& on_mount) && {
+    if (on_mount) description_.local_data.push_back(*on_mount);
+    for (const std::string& path : service_.paths) files_.add_demanded(path);
+    for (const Member& member : service_.members) describe_member(member, caller);
+    describe_usage();
+    files_.add_applications();
+    survey_.add_packages(profile_.needs);
+    describe_accounts();
+    const std::vector<Listener> listeners = describe_listeners();
+    profile_.findings = judge_serving_node(service_, profile_, description_.local_data, listeners);
+    return std::move(profile_);
+  }
+
+ private:
+  void describe_member(const Member& member, Caller caller) {
+    for (const std::string& name : survey_.required_units(member)) {
+      const Unit& unit = survey_.unit(name);
+      const std::string file = survey_.disk().resolve(unit.value("FragmentPath")).path;
+      profile_.needs.programs.emplace(name, Program{member.id, unit.value("LoadState"), file});
+      files_.add_named(file);
+    }
+    switch (member.kind) {
+      case Member::Kind::kUnit:
+        for (const std::string& name : survey_.owners_of(member)) describe_unit(member, name);
+        break;
+      case Member::Kind::kAgent:
+        describe_agent(member);
+        break;
+      case Member::Kind::kProject:
+        describe_project(survey_, member, description_);
+        if (caller == Caller::kCommand && profile_.needs.images.empty())
+          describe_project_file(survey_, member, description_);
+        break;
+      case Member::Kind::kGuest:
+        describe_guest(survey_, member, description_);
+        break;
+      default:
+        break;
+    }
+  }
+
+  void describe_unit(const Member& member, const std::string& name) {
+    const Unit& unit = survey_.unit(name);
+    const std::string source =
+        unit.value(unit.value("SourcePath").empty() ? "FragmentPath" : "SourcePath");
+    const std::string file = survey_.disk().resolve(source).path;
+    if (unit.id().empty()) profile_.needs.is_complete = false;
+    if (name == survey_.unit(member.name).id())
+      profile_.needs.programs[member.name] = {member.id, unit.value("LoadState"), file};
+    for (const std::string& path : administrators_unit_paths(name)) {
+      files_.add_settings(path);
+      files_.add_settings(path + ".d");
+    }
+    add_settings_of(name, file);
+    for (const std::string& entry : unit.values("EnvironmentFiles"))
+      files_.add_settings(entry.substr(0, entry.rfind(" (")));
+    files_.add_named(source);
+    for (const std::string_view property :
+         base::split("ExecStart ExecStartPre ExecStartPost ExecStop WorkingDirectory", " ")) {
+      for (const std::string& path : mentioned_paths(base::join(unit.values(property), "\n")))
+        files_.add_named(path);
+    }
+    for (const std::string& path : mentioned_paths(unit.value("Environment"))) {
+      if (is_certificate(path) || lies_in(path, "/etc")) files_.add_named(path);
+    }
+    for (const std::string& each : unit.related("LogsDirectory"))
+      made_by_systemd_.push_back("/var/log/" + each);
+    for (const std::string& each : unit.related("CacheDirectory"))
+      made_by_systemd_.push_back("/var/cache/" + each);
+    for (const std::string& each : unit.related("StateDirectory"))
+      made_by_systemd_.push_back("/var/lib/" + each);
+    // systemd fails the start if one of these is missing, unless it begins with "-".
+    for (const std::string& each : unit.related("ReadWritePaths WorkingDirectory")) {
+      if (lies_in_any(each, "/home /opt /srv /var/cache /var/lib /var/log /var/spool"))
+        require_folder(normal_path(each));
+    }
+    if (const auto user = survey_.accounts().id_of(unit.value("User"))) sample_.users.insert(*user);
+  }
+
+  void add_settings_of(const std::string& name, const std::string& definition) {
+    survey_.packages().look_up({definition});
+    for (const std::string& path : survey_.packages().settings_beside(definition))
+      files_.add_settings(path);
+    for (const std::string& path : conventional_settings(name)) files_.add_settings(path);
+  }
+
+  void describe_agent(const Member& member) {
+    const std::string file = survey_.disk().resolve(member.name).path;
+    profile_.needs.programs[member.name] = {
+        member.id, survey_.disk().status_of(file) ? "loaded" : "not-found", file};
+    files_.add_named(member.name);
+    if (lies_in(member.name, "/etc/init.d"))
+      add_settings_of(std::string(name_of(member.name)), file);
+    for (const std::string& path : member.files) {
+      const bool is_settings = lies_in(path, "/etc") && survey_.summary_of(path) != nullptr;
+      if (is_settings) files_.add_settings(path);
+      // A folder or a file of this kind holds the service's data, and need not exist before it
+      // starts.
+      const bool is_data = path.ends_with(".state") || path.ends_with(".img") ||
+                           path.ends_with(".qcow2") || path.ends_with(".raw");
+      const auto status = survey_.disk().status_of(survey_.disk().resolve(path).path);
+      if (!is_data && status && S_ISREG(status->st_mode)) files_.add_named(path);
+    }
+    // Its program runs elsewhere, as in a container, or has cleared its environment.
+    if (survey_.processes_of(member.id).empty()) profile_.needs.is_complete = false;
+  }
+
+  void describe_usage() {
+    const Usage& usage = memory_.usage;
+    for (const bool is_system : {true, false}) {
+      for (const auto& [path, reader] : usage.read) {
+        // Each instance of a clone has data of its own, which a replica may only be reading.
+        if (service_.is_cloned && lies_in_any(path, "/var/lib /var/spool")) continue;
+        if (lies_in_any(path, "/etc /usr") == is_system) files_.add_read(path, reader);
+      }
+    }
+    if (usage.is_full()) profile_.needs.is_complete = false;
+    for (const auto& each : usage.log_folders) {
+      // A folder that nothing names, such as one for each month, is made by the program.
+      if (folder_of(each.first) == "/var/log" || files_.names_folder(name_of(each.first)))
+        require_folder(each.first);
+    }
+    for (const std::string& path : files_.named_caches()) require_cache_folder(path);
+    for (const auto& each : usage.written) describe_written(each.first);
+    profile_.needs.has_hosts = usage.read.contains(kHostsFile);
+    if (profile_.needs.has_hosts) profile_.needs.hosts = survey_.hosts();
+  }
+
+  void require_folder(const std::string& path) {
+    if (path != "/var/log" && !lies_in_any(path, made_by_systemd_)) files_.add_folder(path);
+  }
+
+  /// A program makes its cache, but not the folder above it. Only root can write to /var/cache.
+  void require_cache_folder(const std::string& path) {
+    const std::size_t end = path.find('/', std::string_view("/var/cache/").size());
+    const bool is_unprivileged = !sample_.users.empty() && !sample_.users.contains(0);
+    if (end != std::string::npos || is_unprivileged) require_folder(path.substr(0, end));
+  }
+
+  void describe_written(const std::string& path) {
+    constexpr std::size_t kMostDirectories = 50;
+    std::vector<LocalData>& data = description_.local_data;
+    if (data.size() >= kMostDirectories ||
+        std::ranges::any_of(data, [&](const LocalData& each) { return lies_in(path, each.path); }))
+      return;
+    const auto status = survey_.disk().status_of(path);
+    if (!status || status->st_size == 0 || survey_.disk().place_of(path) != Disk::Place::kOwn)
+      return;
+    const std::string directory = data_directory_of(path, survey_.cluster().mounts);
+    data.push_back({directory == path ? LocalData::Kind::kFile : LocalData::Kind::kDirectory,
+                    directory, path});
+    if (service_.names_of(Member::Kind::kMount).empty() && folder_of(directory) == "/var/lib")
+      require_folder(directory);
+  }
+
+  void describe_accounts() {
+    if (service_.is_cloned) return;
+    AccountUse use{.process_users = sample_.users,
+                   .process_groups = sample_.groups,
+                   .reads_passwords = memory_.usage.read.contains(kShadowFile)};
+    // The ids in a container's files are the container's, and libvirt changes the owners itself.
+    if (has_watched_members(service_) ||
+        std::ranges::none_of(service_.members, &Member::is_program))
+      find_owners(service_.names_of(Member::Kind::kMount), survey_.queries(), use);
+    survey_.accounts().list_all(survey_.digester(), memory_.passwords, profile_.needs);
+    keep_needed_accounts(use, profile_.needs);
+  }
+
+  /// Returns all listeners of the service, and puts those into the profile that must be free.
+  std::vector<Listener> describe_listeners() {
+    if (service_.is_cloned) return {};
+    sample_processes(description_.host_network_processes, "", sample_);
+    const std::vector<std::string> addresses = service_.names_of(Member::Kind::kAddress);
+    std::set<Listener> own(description_.published_ports.begin(),
+                           description_.published_ports.end());
+    std::vector<Listener> others;
+    for (const auto& [socket, listener] : survey_.listeners()) {
+      // Whoever listens at the service's address works for it, as systemd does for a socket unit.
+      if (const auto open = sample_.sockets.find(socket); open != sample_.sockets.end()) {
+        Listener examined = listener;
+        examined.answers_from_node = listener.is_wildcard() && listener.port.ends_with("/udp") &&
+                                     ignores_destination(open->second.first, open->second.second);
+        own.insert(std::move(examined));
+      } else if (listener.port.ends_with("/tcp") &&
+                 std::ranges::count(addresses, listener.address) > 0) {
+        own.insert(listener);
+      } else if (std::ranges::count(description_.published_ports, listener.port, &Listener::port) ==
+                 0) {
+        others.push_back(listener);
+      }
+    }
+    std::set<std::string> bound;
+    for (const Listener& each : own) {
+      const bool is_shared = std::ranges::any_of(
+          others, [&](const Listener& other) { return other.conflicts_with(each); });
+      if (!is_shared && !has_ephemeral_port(each)) profile_.needs.listeners.push_back(each);
+      if (!each.is_wildcard() && !each.address.starts_with("127.") && each.address != "::1" &&
+          !each.address.starts_with("fe80:") &&
+          std::ranges::count(survey_.cluster().addresses, each.address) == 0 &&
+          !follows_all_addresses(each, own, addresses))
+        bound.insert(each.address);
+    }
+    for (const std::string& address : bound) find_binding(address);
+    return {own.begin(), own.end()};
+  }
+
+  /// Servers for DNS and NTP open a socket for each address that they find, and their settings may
+  /// name the node for other reasons.
+  static bool follows_all_addresses(const Listener& listener, const std::set<Listener>& own,
+                                    const std::vector<std::string>& addresses) {
+    const std::string port = listener.port.substr(0, listener.port.find('/')) + "/udp";
+    return !addresses.empty() && own.contains({port, "127.0.0.1"}) &&
+           own.contains({port, addresses.front()});
+  }
+
+  void find_binding(const std::string& address) {
+    for (const auto& [path, file] : profile_.needs.files) {
+      if (!file.package.empty() || file.digest.empty() || !survey_.names_address(path, address))
+        continue;
+      profile_.needs.bound_addresses[address] = path;
+      return;
+    }
+  }
+
+  Survey& survey_;
+  const Service& service_;
+  Memory& memory_;
+  ProcessSample sample_;
+  Profile profile_;
+  FileCollector files_;
+  Description description_;
+  std::vector<std::string> made_by_systemd_ = {"/var/lib/private", "/var/log/private"};
+};
+
+}  // namespace
+
+bool has_watched_members(const Service& service) {
+  return !service.names_of(Member::Kind::kUnit).empty() ||
+         !service.names_of(Member::Kind::kAgent).empty();
+}
+
+void forget_obsolete(Survey& survey, const Service& service, Usage& usage) {
+  for (Usage::Paths* paths : {&usage.read, &usage.written, &usage.log_folders}) {
+    const mode_t type = paths == &usage.log_folders ? S_IFDIR : S_IFREG;
+    std::erase_if(*paths, [&](const auto& each) {
+      const auto status = survey.disk().status_of(each.first);
+      return !status || (status->st_mode & S_IFMT) != type ||
+             std::ranges::count(service.members, each.second, &Member::id) == 0;
+    });
+  }
+}
+
+Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory) {
+  ProcessSample sample{.usage = std::move(memory.usage)};
+  for (const Member& member : service.members) {
+    for (const std::string& owner : survey.owners_of(member))
+      sample_processes(survey.processes_of(owner), member.id, sample);
+  }
+  memory.usage = std::exchange(sample.usage, {});
+  // The files on the mounts are known only until they are forgotten below.
+  const auto on_mount = find_data_named_after(own_host_name(), service, memory.usage);
+  forget_obsolete(survey, service, memory.usage);
+  return Profiler(survey, service, memory, std::move(sample)).run(caller, on_mount);
+}
+
+}  // namespace systole::observer
