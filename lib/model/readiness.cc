@@ -26,7 +26,7 @@ std::string readiness_value(const ReadinessReport& report) {
   append_findings(report.of_node, text);
   for (const ServiceReadiness& each : report.services) {
     append_row({"service", each.service, each.source, each.is_complete ? "complete" : "",
-                each.omitted > 0 ? base::cat(each.omitted) : ""},
+                each.omitted > 0 ? base::cat(each.omitted) : "", each.gap},
                text);
     append_findings(each.findings, text);
   }
@@ -41,7 +41,8 @@ ReadinessReport parse_readiness_value(std::string_view value) {
       report.services.push_back({.service = row[1],
                                  .source = row[2],
                                  .is_complete = row[3] == "complete",
-                                 .omitted = base::parse_integer<std::size_t>(row[4]).value_or(0)});
+                                 .omitted = base::parse_integer<std::size_t>(row[4]).value_or(0),
+                                 .gap = base::printable(row[5])});
     } else if (row[0] == "finding") {
       (report.services.empty() ? report.of_node : report.services.back().findings)
           .push_back({row[1], row[2], base::printable(row[3]), base::printable(row[4]), row[5]});

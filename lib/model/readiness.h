@@ -61,6 +61,7 @@ struct ServiceReadiness {
   bool is_complete = false;
   ReadinessFindings findings{};
   std::size_t omitted = 0;  ///< the number of further findings, which `systole check` lists
+  std::string gap{};        ///< why it is incomplete, as a clause; release 0.6 gives none
 
   bool operator==(const ServiceReadiness&) const = default;
 };

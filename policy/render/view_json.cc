@@ -176,6 +176,7 @@ Json json_object(const view::View& view, const view::Service& service) {
           {"mirror", json_value(service.mirror)},
           {"mirror_summary", cli::or_null(mirror_summary(view, service))},
           {"standby", json_value(service.standby)},
+          {"standby_reason", cli::or_null(service.standby_reason)},
           {"problems", service.problems},
           {"notes", service_notes(view, service)}};
 }

@@ -136,6 +136,9 @@ std::vector<Row> service_table(const view::View& view) {
     const std::string nodes = top.nodes.size() > kMostNodesNamed
                                   ? base::cat(top.nodes.size(), " nodes")
                                   : base::join(top.nodes, ", ");
+    std::string notes = service_notes(view, service);
+    if (!service.standby_reason.empty())
+      notes += (notes.empty() ? "" : "; ") + service.standby_reason;
     rows.push_back({{health, tone_of(service.health)},
                     service.name,
                     state_text(top),
@@ -143,7 +146,7 @@ std::vector<Row> service_table(const view::View& view) {
                     or_dash(base::join(service.addresses, ", ")),
                     or_dash(mirror_summary(view, service)),
                     or_dash(standby_text(service)),
-                    service_notes(view, service)});
+                    notes});
   }
   return rows;
 }

@@ -206,7 +206,10 @@ void mark_as_partial(View& view) {
     resource.stop_reason.reset();
     resource.health = Health::kHealthy;
   }
-  for (Service& service : view.services) service.standby = Readiness::kUnknown;
+  for (Service& service : view.services) {
+    service.standby = Readiness::kUnknown;
+    service.standby_reason = "access control hides a part of the CIB from you";
+  }
   for (Node& node : view.nodes) {
     if (hides_devices) node.can_be_fenced = view.cluster.quorate;
   }

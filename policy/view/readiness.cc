@@ -46,6 +46,12 @@ std::vector<Observation> read_observations(const Status& status, View& view) {
   return observations;
 }
 
+/// Keeps the first reason.
+Readiness unknown_because(std::string reason, Service& service) {
+  if (service.standby_reason.empty()) service.standby_reason = std::move(reason);
+  return Readiness::kUnknown;
+}
+
 /// Adds what one node has found for a service.
 Readiness add_entry(const Observation& observation, const std::string& node, Service& service,
                     View& view) {
@@ -54,15 +60,18 @@ Readiness add_entry(const Observation& observation, const std::string& node, Ser
   if (found == observation.services.end() ||
       std::ranges::count(view.resources[service.main].nodes, found->second.source) == 0) {
     service.is_compared = false;
-    return Readiness::kUnknown;
+    return unknown_because("no report from the observer of " + node, service);
   }
   const model::ServiceReadiness& entry = found->second;
   const bool is_whole = entry.is_complete && entry.omitted == 0;
   service.is_compared = service.is_compared && is_whole;
-  if (!add_findings(entry.findings, {.service = service.name, .node = node}, view))
-    return is_whole ? Readiness::kReady : Readiness::kUnknown;
-  view.findings.back().omitted = entry.omitted;
-  return Readiness::kNotReady;
+  if (add_findings(entry.findings, {.service = service.name, .node = node}, view)) {
+    view.findings.back().omitted = entry.omitted;
+    return Readiness::kNotReady;
+  }
+  if (is_whole) return Readiness::kReady;
+  return unknown_because(entry.gap.empty() ? "the report of " + node + " is incomplete" : entry.gap,
+                         service);
 }
 
 Readiness observed_readiness(const std::vector<Observation>& observations, const Takeover& takeover,
@@ -109,9 +118,12 @@ void add_takeover(const std::vector<Observation>& observations, const Takeover& 
   view.findings.insert(view.findings.end(), takeover.causes.begin(), takeover.causes.end());
   if (takeover.is_tied || !takeover.causes.empty()) withdraw_missing_standby(service, view);
   Readiness readiness = mirror_readiness(view, service, takeover);
+  if (readiness == Readiness::kUnknown)
+    unknown_because("no standby has reported the state of its copy of the mirror", service);
   if (takeover.verdict == Takeover::Verdict::kStops) readiness = Readiness::kNotReady;
   if (takeover.verdict == Takeover::Verdict::kUnknown)
-    readiness = std::max(readiness, Readiness::kUnknown);
+    readiness = std::max(readiness,
+                         unknown_because("too many resources to simulate the failover", service));
   if (view.resources[service.main].instances || takeover.is_tied) {
     // A command's ban hides the findings only for the length of a move.
     const auto is_moving = [&](ResourceIndex each) {
@@ -123,6 +135,7 @@ void add_takeover(const std::vector<Observation>& observations, const Takeover& 
     readiness = std::max(readiness, observed_readiness(observations, takeover, service, view));
   }
   service.standby = readiness;
+  if (readiness != Readiness::kUnknown) service.standby_reason.clear();
 }
 
 }  // namespace

@@ -365,6 +365,7 @@ struct Service {
   std::optional<Readiness> standby{};
   /// No observer's report on it is missing, so a finding that is not listed does not exist.
   bool is_compared = false;
+  std::string standby_reason{};  ///< why `standby` is kUnknown, as a clause; otherwise empty
 };
 
 /// The problems and the health, also those of the services, are set by health::judge().

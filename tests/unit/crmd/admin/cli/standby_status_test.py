@@ -176,6 +176,15 @@ class Observers(OnFile):
             self.report(*reports)
             self.expect("unknown")
 
+    def test_unknown_has_a_reason(self):
+        """The text and the JSON have the same one. The observer of release 0.6 gives none."""
+        for report, reason in (("", "no report from the observer of n2"), ("service,web,n1", "the report of n2 is incomplete"),
+                               ("service,web,n1,,,Docker%20hangs", "Docker hangs"), (COMPLETE, None),
+                               (f"service,web,n1,,,Docker%20hangs {DIFFERS}", None)):
+            self.report(COMPLETE, report)
+            self.assertEqual(json.loads(self.shell("systole status --output-as=json"))["services"][0]["standby_reason"], reason)
+            self.assertEqual(re.findall(r" unknown +(.*)", self.shell("systole status")), [reason] if reason else [])
+
     def test_a_finding_can_be_accepted(self):
         """The earlier entries stay."""
         self.report(COMPLETE, f"{COMPLETE} {DIFFERS}", properties={"check-ignore": "single-link"})
