@@ -9,11 +9,10 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from tests.harness import examples
 from tests.harness import lab as labs
-from tests.harness.cluster import ClusterTest
 
 PAGES = labs.SOURCE / "doc/admin/recipes"
 ADDRESS = "10.99.0.100"
@@ -78,16 +77,16 @@ def show(example: str, node: labs.Computer, varies: Sequence[str] = (), names: M
                     names={"10.99.0": "192.0.2", **(names or {})}, varies=[r"node\d", *varies], seconds=30)
 
 
-if TYPE_CHECKING:
-    MixinBase = ClusterTest
-else:
-    MixinBase = object
-
-
-class RecipeMixin(MixinBase):
+class RecipeMixin:
     """For a ClusterTest with two nodes."""
 
+    # The ClusterTest defines these.
     lab: Any
+    where: Any
+    monitor: Any
+    assertEqual: Any
+    assertNotRegex: Any
+
     substitutions: Sequence[tuple[str, str]] = ()
     stand_ins = ""
 
