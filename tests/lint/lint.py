@@ -18,7 +18,7 @@ CORE_PARTS = [f"crmd/core/{part}" for part in
               ("wire", "interlock", "replication", "membership", "attributes", "operations", "transition")]
 
 # What the commands share, lowest first.
-COMMAND_PARTS = ["crmd/admin/change", "crmd/admin/machines", "crmd/admin/mirrors", "crmd/admin/fences",
+COMMAND_PARTS = ["crmd/admin/machines", "crmd/admin/change", "crmd/admin/mirrors", "crmd/admin/fences",
                  "crmd/admin/services", "crmd/admin/backups"]
 BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native",
                   "crmd/survey"]

@@ -1,4 +1,4 @@
-# Proposals, previews and commits of the configuration.
+# Proposals, plans and commits of the configuration.
 systole_library(crmd_admin_change
   SOURCES
     agent_verdicts.cc
@@ -32,6 +32,6 @@ systole_library(crmd_admin_change
     temporary.cc
     undo.cc
     witness_consent.cc
-  DEPS crmd_facts crmd_prediction policy_core policy_render_view policy_verify policy_view
+  DEPS crmd_admin_machines policy_core policy_render_view policy_verify policy_view
        lib_cib_store lib_history lib_ocf lib_process_child
 )

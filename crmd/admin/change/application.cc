@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "crmd/admin/change/preview_output.h"
-#include "crmd/admin/change/progress.h"
 #include "crmd/admin/change/working_directory.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/printable.h"
@@ -60,14 +59,16 @@ Json operation_json(const Operation& operation) {
           {"exit_reason", cli::or_null(operation.exit_reason)}};
 }
 
-void add_review(Preview& preview, const Review& review, bool shows_objections) {
-  for (const std::string& clause : review.objections) {
-    if (shows_objections) preview.warnings.push_back(cat("Objection: ", clause, "."));
+void show_objections(Preview& preview) {
+  for (const std::string& clause : preview.objections)
+    preview.warnings.push_back(cat("Objection: ", clause, "."));
+}
+
+Result<void> run_plainly(const machines::Steps& steps) {
+  for (const machines::Step& step : steps) {
+    if (auto done = step.run(); !done) return done;
   }
-  preview.objections = review.objections;
-  preview.interrupts_otherwise = review.interrupts;
-  preview.other_interruptions = review.interruptions;
-  preview.has_work = review.has_work;
+  return {};
 }
 
 int exit_code_of_plan(const Preview& preview) {
@@ -125,42 +126,68 @@ Result<Application> Application::open(cli::Call& call) {
   return open(call, *std::move(source));
 }
 
-Result<bool> Application::run(const Change& change) {
-  if (confirmed_) return run_confirmed(change);
-  auto made = make_preview({change.request, source_});
-  if (!made) return made.error();
-  Preview& preview = shown_.emplace(*std::move(made));
-  Review review;
-  if (change.review) {
-    if (auto reviewed = change.review(preview, review); !reviewed) return reviewed.error();
-  }
-  if (preview.changes.empty() && !review.has_work) {
-    // The last step of a command prints the plan if no step has anything to do.
-    if (change.must_settle) return true;
-    call_.print(call_.wants_text() ? preview_text(preview, call_.terminal()) : "");
+const Plan& Application::shown() const {
+  CHECK(shown_.has_value());
+  return *shown_;
+}
+
+Result<bool> Application::run(Plan plan, machines::Runner* runner) {
+  CHECK(!confirmed_);
+  Plan& shown = shown_.emplace(std::move(plan));
+  if (shown.changes.empty() && !shown.has_work) {
+    shown.objections.clear();
+    shown.interrupts_otherwise = false;
+    // The last change of a command prints the plan if none has anything to do.
+    if (shown.must_settle) return true;
+    call_.print(call_.wants_text() ? preview_text(shown, call_.terminal()) : "");
     if (call_.has(kDryRun)) verdict_ = Verdict::kPlanned;
     return true;
   }
-  if (auto allowed = seek_consent(review); !allowed || !*allowed) return allowed;
+  if (auto allowed = seek_consent(shown); !allowed || !*allowed) return allowed;
   confirmed_ = true;
-  // The files that the user has named were read for the plan. A guardian starts in `prepare`.
+  // The files that the user has named were read for the plan, and a step may start a guardian.
   if (source_.is_local()) leave_working_directory();
-  if (change.prepare) {
-    if (auto prepared = change.prepare(preview); !prepared) return prepared.error();
-  }
-  has_worked_ = review.has_work;
-  if (review.has_work) verdict_ = Verdict::kCommitted;
-  auto done = review.has_work
-                  ? run_confirmed({.request = change.request, .must_settle = change.must_settle})
-                  : carry_out(change, preview);
-  if (done || !change.take_back || may_be_in_effect(done.error())) return done;
-  return change.take_back(done.error());
+  return run_steps(shown, runner);
 }
 
-Result<bool> Application::seek_consent(const Review& review) {
-  CHECK(shown_.has_value());
-  Preview& preview = *shown_;
-  add_review(preview, review, call_.has(kForce) || call_.has(kDryRun));
+Result<bool> Application::run_steps(Plan& plan, machines::Runner* runner) {
+  for (auto& entry : plan.steps) {
+    std::erase_if(entry.second, [&](const machines::Step& step) {
+      return !step.question.empty() && (call_.has(kYes) || !confirm(step.question));
+    });
+  }
+  Result<bool> goes_on = true;
+  machines::Steps& last = plan.steps[Phase::kCommit];
+  last.push_back({.description = plan.changes.empty() ? "" : "Changing the configuration.",
+                  .run = [&, is_replaced = !last.empty()]() -> Result<void> {
+                    goes_on = commit_shown(plan, is_replaced, runner);
+                    return goes_on ? Result<void>() : goes_on.error();
+                  },
+                  .is_atomic = true});
+  for (const auto& [phase, steps] : plan.steps) {
+    const auto done = runner != nullptr ? runner->run_before_commit(steps) : run_plainly(steps);
+    if (done) continue;
+    if (phase != Phase::kAfterCommit) return done.error();
+    add_difference(done.error().message);
+  }
+  return goes_on;
+}
+
+Result<bool> Application::commit_shown(Plan& plan, bool is_replaced, machines::Runner* runner) {
+  if (is_replaced) return conclude(plan, Commit{plan.cib.clone(), {}}, plan.must_settle);
+  has_worked_ = plan.has_work;
+  if (plan.has_work) verdict_ = Verdict::kCommitted;
+  abandons_ = plan.abandons;
+  auto done = plan.has_work ? commit(plan.request, plan.must_settle)
+                            : conclude(plan, change::commit(plan), plan.must_settle);
+  abandons_ = {};
+  const bool stays = done ? version_ && !plan.abandons : may_be_in_effect(done.error());
+  if (runner != nullptr && stays) runner->note_change();
+  return done;
+}
+
+Result<bool> Application::seek_consent(Preview& preview) {
+  if (call_.has(kForce) || call_.has(kDryRun)) show_objections(preview);
   if (!call_.print(call_.wants_text() ? preview_text(preview, call_.terminal()) : "")) {
     return {Errc::kIo, "nothing was changed, because the plan could not be printed"};
   }
@@ -176,9 +203,9 @@ Result<bool> Application::seek_consent(const Review& review) {
     return {Errc::kOldData, cat("nothing was changed, because the plan is now ", id, " and not '",
                                 expected, "'; review the new plan")};
   }
-  if (!review.objections.empty() && !call_.has(kForce)) {
-    call_.warn(cat("nothing was changed, because ", base::join(review.objections, ",\n  and "),
-                   ".\n", review.advice));
+  if (!preview.objections.empty() && !call_.has(kForce)) {
+    call_.warn(cat("nothing was changed, because ", base::join(preview.objections, ",\n  and "),
+                   ".\n", preview.advice));
   } else if (!call_.has(kYes)) {
     const auto answer = confirm(preview.interrupts() ? "This interrupts services. Apply the change?"
                                                      : "Apply the change?");
@@ -196,11 +223,18 @@ Result<bool> Application::seek_consent(const Review& review) {
   return false;
 }
 
-Result<bool> Application::run_confirmed(const Change& change) {
+Result<bool> Application::commit(const ChangeRequest& request, bool must_settle) {
+  if (!confirmed_) {
+    auto made = plan(request);
+    if (!made) return made.error();
+    made->must_settle = must_settle;
+    return run(*std::move(made));
+  }
   for (int attempt = 1;; ++attempt) {
-    const auto preview = make_preview({change.request, source_});
+    const auto preview = make_preview({request, source_});
     if (preview && preview->changes.empty()) return true;
-    auto done = preview ? carry_out(change, *preview) : preview.error();
+    auto done =
+        preview ? conclude(*preview, change::commit(*preview), must_settle) : preview.error();
     if (done) return done;
     if (done.error().code != Errc::kOldData || attempt == kConfirmedAttempts) {
       return {done.error().code, cat("the command is incomplete; run it again. In its last step, ",
@@ -209,18 +243,15 @@ Result<bool> Application::run_confirmed(const Change& change) {
   }
 }
 
-Result<bool> Application::carry_out(const Change& change, const Preview& preview) {
-  if (change.perform) {
-    if (auto performed = change.perform(); !performed) return performed.error();
-  }
-  const auto done = change.perform ? Commit{preview.cib.clone(), {}} : commit_change(preview);
+Result<bool> Application::conclude(const Preview& preview, const Result<Commit>& done,
+                                   bool must_settle) {
   if (!done) return done.error();
   if (done->redundant) {
     say("Nothing to do: somebody else made the same change after the plan was made.");
     return true;
   }
   verdict_ = Verdict::kCommitted;
-  if (!change.perform) {
+  if (done->version != cib::Version()) {
     version_ = done->version;
     say(cat("Committed as version ", cib::to_string(done->version), "."));
   }
@@ -230,29 +261,18 @@ Result<bool> Application::carry_out(const Change& change, const Preview& preview
         "this partition has no quorum, so the change is provisional: it is overridden if the "
         "partition with quorum also changes the configuration");
   }
-  if (source_.is_cluster() && (change.must_settle || !call_.has(kNoWait))) follow(preview, *done);
+  if (source_.is_cluster() && (must_settle || !call_.has(kNoWait))) follow(preview, *done);
   return verdict_ != Verdict::kTimedOut && verdict_ != Verdict::kDiffers;
-}
-
-/// Rules and failure timeouts depend on the time, and the question can stay open for hours.
-ReadOptionsNow Application::present() const {
-  return [this] { return source_.read_options(); };
-}
-
-Result<Commit> Application::commit_change(const Preview& preview) const {
-  const client::CibSource& target = source_.cib;
-  if (!target.file.empty()) return commit_to_file(target.file, preview, present());
-  const auto cluster = facts::connect(target);
-  return cluster ? commit(**cluster, preview, present()) : cluster.error();
 }
 
 void Application::follow(const Preview& preview, const Commit& done) {
   say(cat("Waiting for the cluster to settle.",
           call_.wants_text() ? " Ctrl-C ends the wait, but does not undo the change." : ""));
   const Settling settling = wait_until_settled(
-      source_.cib, done, timeout_, present(),
-      [this](const Operation& operation) { say("  " + operation.text()); },
-      std::exchange(abandons_, {}));
+      source_, done.cib.root(),
+      {.timeout = timeout_,
+       .report = [this](const Operation& operation) { say("  " + operation.text()); },
+       .abandons = abandons_});
   operations_.insert(operations_.end(), settling.operations.begin(), settling.operations.end());
   if (settling.is_abandoned) {
     verdict_ = Verdict::kDiffers;
@@ -279,7 +299,7 @@ void Application::follow(const Preview& preview, const Commit& done) {
   say("The cluster has settled, but not as predicted:");
   for (const std::string& difference : differences) add_difference(difference);
   // A revert would not undo the work on the machines, and could leave a directory empty.
-  if (done.version != cib::Version() && !preview.is_temporary && !(shown_ && shown_->has_work)) {
+  if (done.version != cib::Version() && !preview.is_temporary && !shown().has_work) {
     say(cat("To undo the change: systole apply --revert ", cib::to_string(done.version)));
   }
 }
@@ -297,8 +317,7 @@ void Application::say(std::string_view text) {
 }
 
 int Application::finish() {
-  CHECK(shown_.has_value());
-  const Preview& preview = *shown_;
+  const Preview& preview = shown();
   if (verdict_ == Verdict::kPlanned) {
     if (call_.wants_json()) call_.print(cli::json_text(preview_json(preview)));
     return exit_code_of_plan(preview);
@@ -319,39 +338,35 @@ int Application::finish() {
   return row.exit_code;
 }
 
-Result<int> Application::complete(const Change& change) {
-  const auto done = run(change);
-  if (!done) return done.error();
-  return finish();
+Result<int> Application::complete(Plan plan, machines::Runner* runner) {
+  const auto done = run(std::move(plan), runner);
+  return done ? Result<int>(finish()) : done.error();
 }
 
-Result<int> show_plan(cli::Call& call, const facts::Source& source, const Change& change) {
-  auto preview = make_preview({change.request, source});
-  if (!preview) return preview.error();
-  Review review;
-  if (change.review) {
-    if (auto reviewed = change.review(*preview, review); !reviewed) return reviewed.error();
-  }
-  add_review(*preview, review, true);
-  call.print(call.wants_json() ? cli::json_text(preview_json(*preview))
-                               : preview_text(*preview, call.terminal()));
-  return exit_code_of_plan(*preview);
+Result<int> Application::complete(const ChangeRequest& request) {
+  const auto done = commit(request, false);
+  return done ? Result<int>(finish()) : done.error();
 }
 
-Result<void> object_to_outages(const prediction::Prediction& outcome, const Preview& preview,
-                               const facts::Source& source, Review& review) {
-  const auto unchanged = cib_model::read_snapshot(preview.cib.root(), source.read_options());
-  if (!unchanged) return unchanged.error();
-  review.object(prediction::new_outages(outcome, *unchanged));
-  return {};
+int show_plan(cli::Call& call, Preview& preview) {
+  show_objections(preview);
+  call.print(call.wants_json() ? cli::json_text(preview_json(preview))
+                               : preview_text(preview, call.terminal()));
+  return exit_code_of_plan(preview);
 }
 
-Result<void> object_to_outages(const Preview& preview, const facts::Source& source,
-                               Review& review) {
-  return object_to_outages(preview.prediction, preview, source, review);
+void object_to_outages(const prediction::Prediction& outcome, Preview& preview) {
+  if (outcome.outages.empty()) return;
+  // A configuration that cannot be read runs nothing, so no outage is new.
+  if (const auto unchanged = cib_model::read_snapshot(preview.cib.root(), preview.read_options))
+    preview.object(prediction::new_outages(outcome, *unchanged));
 }
 
-void object_to_unordered_stops(const Preview& preview, std::string_view remedy, Review& review) {
+void object_to_outages(Preview& preview) {
+  object_to_outages(preview.prediction, preview);
+}
+
+void object_to_unordered_stops(Preview& preview, std::string_view remedy) {
   std::set<std::string> stopping;
   for (const prediction::Step& step : preview.prediction.steps) {
     if (step.interrupts) stopping.insert(step.configured_id);
@@ -362,8 +377,8 @@ void object_to_unordered_stops(const Preview& preview, std::string_view remedy, 
     if (is_deleted && stopping.contains(change.id)) deleted.push_back(change.id);
   }
   if (deleted.empty() || stopping.size() < 2) return;
-  review.objections.push_back(cat(base::join(deleted, ", "),
-                                  " would be deleted first, and then stop in no order; ", remedy));
+  preview.objections.push_back(cat(base::join(deleted, ", "),
+                                   " would be deleted first, and then stop in no order; ", remedy));
 }
 
 }  // namespace systole::crmd::change

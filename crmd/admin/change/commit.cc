@@ -194,6 +194,15 @@ Result<Commit> commit_to_file(const std::string& path, const Preview& preview,
   return done;
 }
 
+Result<Commit> commit(const Preview& preview) {
+  // Rules and failure timeouts depend on the time, and the question can stay open for hours.
+  const auto now = [&] { return preview.source.read_options(); };
+  const client::CibSource& target = preview.source.cib;
+  if (!target.file.empty()) return commit_to_file(target.file, preview, now);
+  const auto cluster = facts::connect(target);
+  return cluster ? commit(**cluster, preview, now) : cluster.error();
+}
+
 bool may_be_in_effect(const base::Error& error) {
   return error.message.find(kUnconfirmed) != std::string::npos;
 }

@@ -34,6 +34,9 @@ base::Result<Commit> commit(client::CibClient& target, const Preview& preview,
 base::Result<Commit> commit_to_file(const std::string& path, const Preview& preview,
                                     const ReadOptionsNow& now);
 
+/// One of the two, for the source of the preview.
+base::Result<Commit> commit(const Preview& preview);
+
 /// Whether a commit with this error may have changed the configuration nevertheless.
 bool may_be_in_effect(const base::Error& error);
 

@@ -2,7 +2,6 @@
 
 #include "crmd/admin/change/crm_resource.h"
 #include "crmd/admin/change/editing.h"
-#include "crmd/admin/change/progress.h"
 #include "crmd/admin/change/temporary.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
@@ -69,7 +68,6 @@ void block_failed_migrations(xml::Element configuration, const std::string& reso
 base::Result<std::vector<std::string>> abandon_failed_migrations(const Application& application,
                                                                  const std::string& resource) {
   const facts::Source& source = application.source();
-  const auto now = [&] { return source.read_options(); };
   const auto cluster = facts::connect(source.cib);
   const auto cib = cluster ? read_whole_cib(**cluster) : cluster.error();
   if (!cib) return cib.error();
@@ -84,11 +82,8 @@ base::Result<std::vector<std::string>> abandon_failed_migrations(const Applicati
     return base::Result<void>();
   };
   const auto preview = make_preview({{.edit = keep_only_block}, source});
-  const auto done = preview ? commit(**cluster, *preview, now) : preview.error();
+  const auto done = preview ? commit(*preview) : preview.error();
   if (!done) return done.error();
-  const auto settle = [&] {
-    wait_until_settled(source.cib, *done, application.timeout(), now, [](const Operation&) {});
-  };
   for (const FailedMigration& each : failed) {
     // The guest may have arrived despite the error. If the failure on the source were forgotten
     // before the target is probed, the cluster could start a second copy.
@@ -96,7 +91,7 @@ base::Result<std::vector<std::string>> abandon_failed_migrations(const Applicati
       const auto probed =
           run_crm_resource({"--refresh", "--force", "--resource", each.guest, "--node", node});
       if (!probed) return probed.error();
-      settle();
+      wait_until_settled(source, done->cib.root(), {.timeout = application.timeout()});
     }
     guests.push_back(each.guest);
   }

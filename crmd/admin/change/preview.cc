@@ -183,7 +183,8 @@ Result<Preview> make_preview(const Invocation& invocation) {
   if (!proposal) return proposal.error();
   Preview preview{.cib = *std::move(cib),
                   .configuration = std::move(proposal->configuration),
-                  .warnings = std::move(proposal->warnings)};
+                  .warnings = std::move(proposal->warnings),
+                  .source = source};
   const xml::Element root = preview.cib.root();
   preview.changes =
       compare_configurations(root.first_child("configuration"), preview.configuration.root());
@@ -209,9 +210,14 @@ Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element confi
   return prediction::predict(*snapshot);
 }
 
-void add_restart_downtimes(Preview& preview, const facts::Source& source) {
-  if (!source.has_history()) return;
-  preview.downtimes = estimate_restart(preview.prediction.steps, read_durations(source));
+xml::Document changed_cib(const Preview& preview) {
+  const ReplacedConfiguration replaced(preview.cib.root(), preview.configuration.root());
+  return preview.cib.clone();
+}
+
+void add_restart_downtimes(Preview& preview) {
+  if (!preview.source.has_history()) return;
+  preview.downtimes = estimate_restart(preview.prediction.steps, read_durations(preview.source));
 }
 
 std::string plan_id(const Preview& preview) {

@@ -27,14 +27,21 @@ struct Preview {
   std::optional<std::string> refusal{};
   /// Why the command would refuse it without --force, as clauses.
   std::vector<std::string> objections{};
-  /// The command also works on the nodes, as the warnings say, and that may interrupt a service.
+  std::string advice = "To go on anyway, add --force.";  ///< what follows the objections
+  /// The command has work to do even if the configuration stays as it is. That work may change the
+  /// cluster, so the change is predicted again before its commit.
   bool has_work = false;
+  /// The command interrupts a service in a way that the prediction does not contain.
   bool interrupts_otherwise = false;
-  std::vector<std::string> other_interruptions{};  ///< lines that the prediction does not have
+  std::vector<std::string> other_interruptions{};  ///< lines that describe such interruptions
   /// The command takes the change back by itself.
   bool is_temporary = false;
   cib_model::ReadOptions read_options{};  ///< with which the prediction was made
+  facts::Source source{};
 
+  void object(const std::vector<std::string>& clauses) {
+    objections.insert(objections.end(), clauses.begin(), clauses.end());
+  }
   bool interrupts() const {
     return interrupts_otherwise || (!changes.empty() && prediction.interrupts());
   }
@@ -50,8 +57,11 @@ base::Result<Preview> make_preview(const Invocation& invocation);
 base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element configuration,
                                                   const cib_model::ReadOptions& options);
 
+/// A copy of the CIB with the new configuration.
+xml::Document changed_cib(const Preview& preview);
+
 /// For a preview whose stops are followed by starts in a later change.
-void add_restart_downtimes(Preview& preview, const facts::Source& source);
+void add_restart_downtimes(Preview& preview);
 
 /// Identifies the changes, actions and objections that a preview shows. It does not depend on any
 /// secret.

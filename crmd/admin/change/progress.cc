@@ -21,14 +21,13 @@ constexpr int kPausePerQueryTime = 4;
 
 class Observer {
  public:
-  Observer(const client::CibSource& source, const Commit& commit)
-      : source_(source), log_(commit.cib.root()) {}
+  Observer(const facts::Source& source, xml::Element cib, const Wait& wait)
+      : source_(source), wait_(wait), log_(cib) {}
 
   /// Reads the cluster once. Returns its state if it has settled.
-  base::Result<std::optional<policy::view::View>> poll(
-      const ReadOptionsNow& now, const std::function<void(const Operation&)>& report) {
+  base::Result<std::optional<policy::view::View>> poll() {
     if (!cib_) {
-      auto opened = facts::connect(source_);
+      auto opened = facts::connect(source_.cib);
       if (!opened) return opened.error();
       cib_ = *std::move(opened);
     }
@@ -41,9 +40,11 @@ class Observer {
       cib_.reset();
       return cib.error();
     }
-    for (const Operation& operation : log_.update(cib->root())) report(operation);
+    for (const Operation& operation : log_.update(cib->root())) {
+      if (wait_.report) wait_.report(operation);
+    }
     if (!may_be_idle) return std::optional<policy::view::View>();
-    const auto snapshot = cib_model::read_snapshot(cib->root(), now());
+    const auto snapshot = cib_model::read_snapshot(cib->root(), source_.read_options());
     if (!snapshot) return snapshot.error();
     const policy::Plan plan = policy::plan(*snapshot);
     // The DC of another machine's cluster cannot be asked, so we judge by the CIB alone.
@@ -68,7 +69,7 @@ class Observer {
 
   bool dc_is_idle() {
     if (!controller_) {
-      auto connected = client::ControllerClient::connect(source_.client_name);
+      auto connected = client::ControllerClient::connect(source_.cib.client_name);
       if (!connected) return false;
       controller_ = *std::move(connected);
     }
@@ -77,7 +78,8 @@ class Observer {
     return health && health->state == "S_IDLE";
   }
 
-  const client::CibSource& source_;
+  const facts::Source& source_;
+  const Wait& wait_;
   std::unique_ptr<client::CibClient> cib_;
   std::unique_ptr<client::ControllerClient> controller_;
   OperationLog log_;
@@ -86,21 +88,18 @@ class Observer {
 
 }  // namespace
 
-Settling wait_until_settled(const client::CibSource& source, const Commit& commit,
-                            std::chrono::milliseconds timeout, const ReadOptionsNow& now,
-                            const std::function<void(const Operation&)>& report,
-                            const Abandonment& abandons) {
+Settling wait_until_settled(const facts::Source& source, xml::Element cib, const Wait& wait) {
   const Clock::time_point start = Clock::now();
-  Observer observer(source, commit);
+  Observer observer(source, cib, wait);
   Settling settling;
   for (;;) {
-    auto state = observer.poll(now, report);
+    auto state = observer.poll();
     settling.read_error = state ? "" : state.error().message;
     if (state) settling.final_state = *std::move(state);
     const auto elapsed =
         std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start);
-    settling.is_abandoned = abandons && abandons(observer.log().all());
-    if (settling.final_state || settling.is_abandoned || elapsed >= timeout) break;
+    settling.is_abandoned = wait.abandons && wait.abandons(observer.log().all());
+    if (settling.final_state || settling.is_abandoned || elapsed >= wait.timeout) break;
     std::this_thread::sleep_for(observer.pause());
   }
   settling.operations = observer.log().all();

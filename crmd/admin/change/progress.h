@@ -21,11 +21,14 @@ struct Settling {
 
 using Abandonment = std::function<bool(const std::vector<Operation>&)>;
 
-/// Follows the cluster until it has nothing left to do, and calls `report` for each operation that
-/// ends. It reconnects if the controller restarts meanwhile. `abandons` can end the wait early.
-Settling wait_until_settled(const client::CibSource& source, const Commit& commit,
-                            std::chrono::milliseconds timeout, const ReadOptionsNow& now,
-                            const std::function<void(const Operation&)>& report,
-                            const Abandonment& abandons = {});
+struct Wait {
+  std::chrono::milliseconds timeout{};
+  std::function<void(const Operation&)> report{};  ///< is called for each operation that ends
+  Abandonment abandons{};                          ///< can end the wait early
+};
+
+/// Follows the cluster from the state `cib` until it has nothing left to do. It reconnects if the
+/// controller restarts meanwhile.
+Settling wait_until_settled(const facts::Source& source, xml::Element cib, const Wait& wait);
 
 }  // namespace systole::crmd::change

@@ -11,7 +11,6 @@
 
 #include "crmd/admin/change/editing.h"
 #include "crmd/admin/change/failed_migrations.h"
-#include "crmd/admin/change/progress.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
 #include "lib/text/time_text.h"
@@ -52,13 +51,11 @@ bool remove_constraint(facts::Source source, const std::string& resource,
                        const std::string& client) {
   if (!client.empty()) source.cib.client_name = client;
   const auto preview = make_preview({set_temporary({}, resource, std::nullopt), source});
-  if (!preview || preview->changes.empty()) return preview.ok();
-  const auto cluster = facts::connect(source.cib);
-  return cluster && commit(**cluster, *preview, [&] { return source.read_options(); });
+  return preview && (preview->changes.empty() || commit(*preview));
 }
 
-[[noreturn]] void guard(int socket, const Application& application, const Preview& preview,
-                        const std::string& resource, const std::string& client) {
+[[noreturn]] void guard(int socket, const Application& application, const std::string& resource,
+                        const std::string& client) {
   ::setsid();
   // Whatever ends the command's session or unit must not leave the constraint behind.
   for (const int number : {SIGHUP, SIGTERM}) std::signal(number, SIG_IGN);
@@ -70,9 +67,7 @@ bool remove_constraint(facts::Source source, const std::string& resource,
   char dismissal = 0;
   if (::read(STDIN_FILENO, &dismissal, 1) == 1) ::_exit(0);
   const facts::Source& source = application.source();
-  wait_until_settled(
-      source.cib, {preview.cib.clone(), {}}, application.timeout(),
-      [&] { return source.read_options(); }, [](const Operation&) {});
+  wait_until_settled(source, application.shown().cib.root(), {.timeout = application.timeout()});
   static_cast<void>(abandon_failed_migrations(application, resource));
   for (int attempt = 0; attempt < kRemovalAttempts; ++attempt) {
     if (remove_constraint(source, resource, client)) ::_exit(0);
@@ -124,13 +119,9 @@ ChangeRequest set_temporary(base::Milliseconds timeout, const std::string& resou
   }};
 }
 
-Result<prediction::Prediction> predict_removal(const Preview& preview,
-                                               const facts::Source& source) {
-  const xml::Document changed = preview.cib.clone();
-  xml::Element old = changed.root().first_child("configuration");
-  changed.root().insert_copy(preview.configuration.root(), old);
-  old.remove();
-  const auto snapshot = cib_model::read_snapshot(changed.root(), source.read_options());
+Result<prediction::Prediction> predict_removal(const Preview& preview) {
+  const xml::Document changed = changed_cib(preview);
+  const auto snapshot = cib_model::read_snapshot(changed.root(), preview.read_options);
   if (!snapshot) return snapshot.error();
   prediction::ClusterModel cluster(*snapshot);
   prediction::settle(cluster);
@@ -142,8 +133,13 @@ Result<prediction::Prediction> predict_removal(const Preview& preview,
   return prediction::predict(afterwards);
 }
 
-Result<void> Guardian::start(const Application& application, const Preview& preview,
-                             const std::string& resource) {
+void Guardian::add_to(Plan& plan, const Application& application, const std::string& resource) {
+  plan.steps[Phase::kGuardians].push_back(
+      {.run = [this, &application, resource] { return start(application, resource); },
+       .is_atomic = true});
+}
+
+Result<void> Guardian::start(const Application& application, const std::string& resource) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
     return process::system_error("create a socket", errno);
@@ -152,7 +148,7 @@ Result<void> Guardian::start(const Application& application, const Preview& prev
   const process::UniqueFd theirs(ends[1]);
   const pid_t child = ::fork();
   if (child < 0) return process::system_error("start a process", errno);
-  if (child == 0) guard(theirs.get(), application, preview, resource, client_);
+  if (child == 0) guard(theirs.get(), application, resource, client_);
   return {};
 }
 

@@ -35,8 +35,7 @@ ChangeRequest set_temporary(base::Milliseconds timeout, const std::string& resou
                             const std::optional<TemporaryLocation>& location);
 
 /// What the cluster does when the constraint of `preview` has had its effect and is removed.
-base::Result<prediction::Prediction> predict_removal(const Preview& preview,
-                                                     const facts::Source& source);
+base::Result<prediction::Prediction> predict_removal(const Preview& preview);
 
 /// A detached process that removes the temporary constraint if this one ends without doing so, even
 /// by SIGKILL. It first lets the cluster settle, so an interrupted move is completed.
@@ -45,14 +44,16 @@ class Guardian {
   /// The history names `client` as the author of the removal; by default it names the command.
   explicit Guardian(std::string client = "") : client_(std::move(client)) {}
 
-  base::Result<void> start(const Application& application, const Preview& preview,
-                           const std::string& resource);
+  /// Adds the step that starts the process. Both objects must outlive the run of the plan.
+  void add_to(Plan& plan, const Application& application, const std::string& resource);
   /// The constraint has been removed.
   void dismiss();
   /// Removes the constraint, and reports only a failure. The process then tries again later.
   void remove_now(Application& application, const std::string& resource);
 
  private:
+  base::Result<void> start(const Application& application, const std::string& resource);
+
   std::string client_;
   process::UniqueFd socket_;
 };

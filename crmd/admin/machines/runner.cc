@@ -75,11 +75,14 @@ base::Result<void> Runner::run_before_commit(const Steps& steps) {
     survive_lost_terminal();
     if (step.take_back) {
       reversible_.push_back(step);
-    } else {
+    } else if (!step.is_atomic) {
       note_change();
     }
     if (!step.description.empty()) say(step.description);
-    if (const auto done = step.run(); !done) return take_back(done.error());
+    const auto done = step.run();
+    if (done) continue;
+    if (step.is_atomic && reversible_.empty() && !has_lasting_change_) has_changed = 0;
+    return take_back(done.error());
   }
   return {};
 }

@@ -20,12 +20,17 @@ struct Step {
   /// with partial work. A step without it is a point of no return: once it has begun, the steps
   /// before it stay too, and the same command must be able to finish the job.
   std::function<base::Result<void>()> take_back{};
+  /// It needs no `take_back`, and is no point of no return, because a failure leaves nothing
+  /// behind.
+  bool is_atomic = false;
   /// If this step cannot be taken back, the steps before it stay too, because they need its result
   /// undone.
   bool protects_earlier_steps = false;
   /// It is taken back after all steps without this flag, for example because it starts a program
   /// that must find their work undone. The steps with the flag are taken back in reverse order.
   bool is_taken_back_last = false;
+  /// In the plan of a change: the step runs only if the user answers this question with yes.
+  std::string question{};
   /// Instead of all the above: returns steps that can be planned only when the earlier ones have
   /// run.
   std::function<base::Result<std::vector<Step>>()> plan{};

@@ -18,6 +18,12 @@ bool may_ask_nodes(const cli::Call& call, Reach reach) {
   return reach != Reach::kOnlyValidation || ::geteuid() == 0 || call.has(machines::kSshUser);
 }
 
+bool has_steps(const change::Plan& plan, std::initializer_list<Phase> phases) {
+  return std::ranges::any_of(plan.steps, [&](const auto& each) {
+    return !each.second.empty() && std::ranges::count(phases, each.first) > 0;
+  });
+}
+
 void object_to_double_claims(const change::Preview& preview,
                              const std::vector<Candidate>& candidates, Work& work) {
   const Claims before(preview.cib.root().first_child("configuration"));
@@ -76,19 +82,6 @@ base::Result<void> EditReview::examine(const change::Preview& preview) {
   return {};
 }
 
-machines::Steps EditReview::steps() const {
-  machines::Steps all = work_.settings;
-  machines::append(all, work_.preparations);
-  for (machines::Step step : work_.interruptions) {
-    // With the settings that were copied to it, the standby would run a second copy of the service.
-    step.is_taken_back_last = true;
-    all.push_back(std::move(step));
-  }
-  if (!all.empty()) machines::append(all, work_.restorations);
-  machines::append(all, work_.data_moves);
-  return all;
-}
-
 /// Ansible may run the same command on several nodes at once. If another one has committed, a unit
 /// that we started again would run twice.
 bool EditReview::is_claimed_meanwhile() const {
@@ -100,55 +93,59 @@ bool EditReview::is_claimed_meanwhile() const {
          });
 }
 
-void EditReview::report(change::Preview& preview, change::Review& found) const {
-  change::Warnings& warnings = preview.warnings;
+void EditReview::report(change::Plan& plan) {
+  using enum change::Phase;
+  for (auto& [phase, steps] : work_.steps) machines::append(plan.steps[phase], std::move(steps));
+  change::Warnings& warnings = plan.warnings;
   if (reach_ != Reach::kOnlyValidation) {
     warnings.insert(warnings.end(), work_.announcements.begin(), work_.announcements.end());
-    found.interrupts = found.interrupts || !work_.interruptions.empty();
+    plan.interrupts_otherwise = plan.interrupts_otherwise || has_steps(plan, {kInterruption});
     for (const std::string& program : work_.stopped)
-      found.interruptions.push_back(base::cat("Stop ", program, ": the cluster takes it over"));
+      plan.other_interruptions.push_back(
+          base::cat("Stop ", program, ": the cluster takes it over"));
     // The steps take time, and a stop can disturb other services, so the change is planned again
     // after them.
-    found.has_work = found.has_work || !work_.interruptions.empty() || !work_.data_moves.empty() ||
-                     (preview.changes.empty() && !work_.preparations.empty());
-  } else if (!steps().empty()) {
+    plan.has_work = plan.has_work || has_steps(plan, {kInterruption, kDataMove}) ||
+                    (plan.changes.empty() && has_steps(plan, {kPreparation}));
+  } else if (has_steps(plan, {kSettings, kPreparation, kInterruption, kDataMove})) {
     warnings.emplace_back(
         "This file changes no machine, so the nodes can still start the new resources without the "
         "cluster. Afterwards, run systole check.");
   }
+  if (reach_ == Reach::kOnlyValidation) plan.steps.clear();
   warnings.insert(warnings.end(), work_.warnings.begin(), work_.warnings.end());
   for (const auto& [node, message] : nodes_.unreachable()) {
     if (reach_ == Reach::kAllNodes) {
-      found.objections.push_back(base::cat("a node could not be checked: ", message));
+      plan.objections.push_back(base::cat("a node could not be checked: ", message));
     } else {
       warnings.push_back(base::cat("The resources were not checked on ",
                                    message.substr(0, message.find(":\n")), "."));
     }
   }
   for (const std::string& clause : work_.objections) {
-    if (preview.changes.empty()) {
+    if (plan.changes.empty()) {
       warnings.push_back(clause + ".");
     } else {
-      found.objections.push_back(clause);
+      plan.objections.push_back(clause);
     }
   }
 }
 
-change::Change EditReview::around(change::Change edit) {
-  edit.review = [this, own = edit.review](change::Preview& preview, change::Review& found) {
-    base::Result<void> done = own ? own(preview, found) : base::Result<void>();
-    if (done) done = examine(preview);
-    if (done) report(preview, found);
-    return done;
-  };
-  if (!runner_) return edit;
-  edit.prepare = [this](const change::Preview& preview) -> base::Result<void> {
-    for (const Work::Offer& offer : work_.offers) {
-      if (!call_.has(change::kYes) && change::confirm(offer.question))
-        work_.settings.push_back(offer.step);
-    }
-    machines::Steps all = steps();
-    for (machines::Step& step : all) {
+base::Result<void> EditReview::review(change::Plan& plan) {
+  base::Result<void> done = examine(plan);
+  if (done) report(plan);
+  return done;
+}
+
+base::Result<bool> EditReview::run(change::Application& application, change::Plan plan) {
+  using enum change::Phase;
+  if (!has_steps(plan, {kSettings, kPreparation, kEarlyStop, kInterruption}))
+    plan.steps.erase(kRestoration);
+  for (auto& [phase, steps] : plan.steps) {
+    for (machines::Step& step : steps) {
+      // With the settings that were copied to it, the standby would run a second copy of the
+      // service.
+      if (phase == kEarlyStop || phase == kInterruption) step.is_taken_back_last = true;
       if (!step.take_back) continue;
       step.take_back = [this, undo = step.take_back]() -> base::Result<void> {
         if (is_claimed_meanwhile())
@@ -156,15 +153,15 @@ change::Change EditReview::around(change::Change edit) {
         return undo();
       };
     }
-    if (!preview.changes.empty()) machines::append(all, last_steps_);
-    if (all.empty()) runner().note_change();
-    const base::Result<void> done = runner().run_before_commit(all);
-    return done ? done : runner().explain(done.error());
-  };
-  edit.take_back = [this](const base::Error& error) {
-    return steps().empty() ? error : runner().explain(runner().take_back(error));
-  };
-  return edit;
+  }
+  auto done = application.run(std::move(plan), &runner());
+  return done ? done : runner().explain(done.error());
+}
+
+base::Result<int> EditReview::complete(change::Application& application, change::Plan plan) {
+  const base::Result<void> reviewed = review(plan);
+  const auto done = reviewed ? run(application, std::move(plan)) : reviewed.error();
+  return done ? base::Result<int>(application.finish()) : done.error();
 }
 
 }  // namespace systole::crmd::services

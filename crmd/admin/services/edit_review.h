@@ -19,14 +19,16 @@ class EditReview {
  public:
   EditReview(cli::Call& call, const facts::Source& source, Reach reach);
 
-  /// `edit` with the review after its own, the steps, and their taking back. It refers to this
-  /// object.
-  change::Change around(change::Change edit);
+  /// Asks the nodes about the resources that the plan adds or changes, and moves the remarks and
+  /// steps of work() into it.
+  base::Result<void> review(change::Plan& plan);
+  /// Runs a plan that has been reviewed. An error says in which state the machines are.
+  base::Result<bool> run(change::Application& application, change::Plan plan);
+  /// review(), run() and Application::finish().
+  base::Result<int> complete(change::Application& application, change::Plan plan);
 
   /// Also examines a primitive that stays as it is.
   void examine_again(const std::string& id) { again_.insert(id); }
-  /// Runs as the last step before the commit.
-  void end_with(machines::Step step) { last_steps_.push_back(std::move(step)); }
 
   Nodes& nodes() { return nodes_; }
   Work& work() { return work_; }
@@ -35,8 +37,7 @@ class EditReview {
 
  private:
   base::Result<void> examine(const change::Preview& preview);
-  void report(change::Preview& preview, change::Review& found) const;
-  machines::Steps steps() const;
+  void report(change::Plan& plan);
   bool is_claimed_meanwhile() const;
 
   const cli::Call& call_;
@@ -45,7 +46,6 @@ class EditReview {
   Nodes nodes_;
   std::optional<machines::Runner> runner_;
   Work work_;
-  machines::Steps last_steps_;
   std::set<std::string> again_;
   std::vector<Member> newcomers_;  ///< the candidates that the cluster did not manage
 };

@@ -174,7 +174,7 @@ void EngineKind::plan_release(const EngineSurvey& survey, const Member& member, 
       return base::Result<void>();
     };
     work.announcements.push_back(base::cat("The autostart of ", what, " is turned off first."));
-    work.preparations.push_back(
+    work.steps[Phase::kPreparation].push_back(
         {.description = base::cat("Turning off the autostart of ", what, "."),
          .run = [set_all] { return set_all(false); },
          .take_back = [set_all] { return set_all(true); },
@@ -188,9 +188,9 @@ void EngineKind::plan_release(const EngineSurvey& survey, const Member& member, 
   change::Parameters store;
   if (const std::string path = member.parameter(kVolumesParameter); !path.empty())
     store.emplace(kVolumesParameter, path);
-  work.interruptions.push_back(machines::job_step(base::cat("Stopping ", what, "."), node,
-                                                  agent_job(member, "stop", store),
-                                                  start_again(survey.values("running"))));
+  work.steps[Phase::kInterruption].push_back(
+      machines::job_step(base::cat("Stopping ", what, "."), node, agent_job(member, "stop", store),
+                         start_again(survey.values("running"))));
 }
 
 base::Result<void> EngineKind::take_over(const Takeover& takeover) const {
@@ -251,12 +251,12 @@ base::Result<machines::Steps> EngineKind::prepare_newcomer(machines::Machine& no
   if (!survey) return survey.error();
   Work work;
   for (const std::string& unit : survey->values("starter")) {
-    work.preparations.push_back(machines::disable_step(node, unit));
-    work.interruptions.push_back(machines::stop_step(node, {unit}));
+    work.steps[Phase::kPreparation].push_back(machines::disable_step(node, unit));
+    work.steps[Phase::kInterruption].push_back(machines::stop_step(node, {unit}));
   }
   plan_release(*survey, member, true, work);
-  machines::append(work.preparations, std::move(work.interruptions));
-  return std::move(work.preparations);
+  machines::append(work.steps[Phase::kPreparation], std::move(work.steps[Phase::kInterruption]));
+  return std::move(work.steps[Phase::kPreparation]);
 }
 
 }  // namespace systole::crmd::services

@@ -116,10 +116,15 @@ void FirstStarts::hide_constraints(change::Preview& preview) {
   });
 }
 
-void FirstStarts::prepare(change::Application& application, const change::Preview& preview) {
+void FirstStarts::add_steps(change::Plan& plan, change::Application& application) {
+  for (const auto& each : nodes_) {
+    const std::string resource = leading_resource(plan.configuration.root(), each.first);
+    guardians_.try_emplace(resource, std::string(model::kPlacementClient))
+        .first->second.add_to(plan, application, resource);
+  }
   // Until they are written, the ids of the members are only suggestions.
   for (Service& each : added_)
-    each = read_service(preview.configuration.root(), each.name).value_or({each.name});
+    each = read_service(plan.configuration.root(), each.name).value_or({each.name});
   if (added_.size() != 1 || changes_others_ || !review_.nodes().is_local()) return;
   const Service& service = added_.front();
   const std::string& name = review_.work().first_nodes[service.name];
@@ -128,34 +133,18 @@ void FirstStarts::prepare(change::Application& application, const change::Previe
   const auto node = cluster && !name.empty() ? (*cluster)->session(name) : nullptr;
   if (!node || *node == nullptr) return;
   WayBack& way = way_back_.emplace(application, service, **node);
+  plan.abandons = [this](const Operations& operations) {
+    has_failed_ = review_.runner().can_take_back() && has_start_failed(added_.front(), operations);
+    return has_failed_;
+  };
+  if (mirrored_directories(service).empty()) return;
   // This runs after the mirror has returned the original directories, and before the programs
   // start.
-  const auto put_in_place = [&way, &application]() -> Result<void> {
-    const auto sentences = way.departure().put_copies_in_place();
-    if (!sentences) return sentences.error();
-    for (const std::string& sentence : *sentences) application.say(sentence);
-    return {};
-  };
-  machines::Steps& moves = review_.work().data_moves;
-  if (mirrored_directories(service).empty()) return;
+  const auto put_in_place = [&way] { return way.put_copies_in_place(); };
+  machines::Steps& moves = plan.steps[Phase::kDataMove];
   moves.insert(moves.begin(), machines::closing_take_back(put_in_place))->protects_earlier_steps =
       true;
   moves.push_back(machines::passive_step([&way] { return way.departure().skip_unchanged(); }));
-}
-
-Result<void> FirstStarts::begin(change::Application& application, const change::Preview& preview) {
-  for (const auto& each : nodes_) {
-    const std::string resource = leading_resource(preview.configuration.root(), each.first);
-    change::Guardian& guardian =
-        guardians_.try_emplace(resource, std::string(model::kPlacementClient)).first->second;
-    if (auto started = guardian.start(application, preview, resource); !started) return started;
-  }
-  if (!way_back_ || !review_.runner().can_take_back()) return {};
-  application.abandon_wait_if([this](const Operations& operations) {
-    has_failed_ = has_start_failed(added_.front(), operations);
-    return has_failed_;
-  });
-  return {};
 }
 
 void FirstStarts::show_errors(change::Application& application) const {
@@ -185,7 +174,7 @@ Result<void> FirstStarts::take_back(change::Application& application) {
   application.say(cat(name, " has not started, so the change is taken back."));
   Result<void> done;
   if (may_have_written(added_.front(), application.operations())) {
-    const auto paused = application.run({.request = way.pausing(), .must_settle = true});
+    const auto paused = application.commit(way.pausing());
     // A failure of the copy must not take the earlier steps back while the cluster has the service.
     machines::Steps earlier = review_.runner().set_steps_aside();
     done = paused ? way.copy_data(review_.runner()) : paused.error();

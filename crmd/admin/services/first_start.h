@@ -31,9 +31,8 @@ class FirstStarts {
   /// They are no part of the plan, whose id must not depend on their expiry.
   static void hide_constraints(change::Preview& preview);
 
-  /// Is called before the steps, and adds one to them. The next function follows the steps.
-  void prepare(change::Application& application, const change::Preview& preview);
-  base::Result<void> begin(change::Application& application, const change::Preview& preview);
+  /// Adds the guardians of these constraints, and the way back.
+  void add_steps(change::Plan& plan, change::Application& application);
   /// Is called when the change has been carried out.
   base::Result<void> finish(change::Application& application);
 

@@ -23,8 +23,8 @@ base::Result<void> plan_additions(const Completion& completion,
   for (const mirrors::DirectoryAddition& each : *additions) {
     object_to_outward_links(each.outward_links, work);
     std::ranges::copy(mirrors::announce_addition(each), std::back_inserter(work.announcements));
-    machines::append(work.data_moves, mirrors::copying_steps(each));
-    machines::append(work.after_commit, mirrors::clearing_steps(each));
+    machines::append(work.steps[Phase::kDataMove], mirrors::copying_steps(each));
+    machines::append(work.steps[Phase::kAfterCommit], mirrors::clearing_steps(each));
   }
   if (const Member* user = completion.before.first_after_mounts()) work.paused.insert(user->id);
   return {};

@@ -4,11 +4,13 @@
 #include <optional>
 #include <set>
 
-#include "crmd/admin/change/preview.h"
+#include "crmd/admin/change/plan.h"
 #include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/services/service.h"
 
 namespace systole::crmd::services {
+
+using change::Phase;
 
 /// Whether the node has the attribute of lib/model/voter.h. It then need not have Systole.
 bool only_votes(xml::Element configuration, const std::string& node);
@@ -53,7 +55,7 @@ struct Origin {
   int rank_of(const std::string& node, Nodes& nodes) const;
 };
 
-/// What the kinds have found, and what has to happen on the machines before the commit.
+/// What the kinds have found, and what has to happen on the machines.
 struct Work {
   std::set<std::string> objections;  ///< clauses
   std::set<std::string> warnings;    ///< sentences
@@ -71,22 +73,7 @@ struct Work {
   std::vector<std::string> stopped;
   std::set<std::string> new_mirror_disks;
   std::string new_mirror_files;  ///< their texts
-
-  // The lists run in this order, so a service is interrupted only after the rest has succeeded.
-  machines::Steps settings;
-  machines::Steps preparations;
-  machines::Steps interruptions;
-  /// These change nothing. When they are taken back, they restore what the cluster has stopped.
-  machines::Steps restorations;
-  machines::Steps data_moves;
-  machines::Steps after_commit;
-
-  /// A step that joins `settings` only if the user answers its question with yes.
-  struct Offer {
-    std::string question;
-    machines::Step step;
-  };
-  std::vector<Offer> offers;
+  change::PhasedSteps steps;
 };
 
 /// A primitive that a change adds or changes.

@@ -75,9 +75,10 @@ void plan_project_volumes(const Completion& completion, Member& project) {
     return made;
   };
   // A new mirror then copies them with the rest of its directory.
-  work.data_moves.insert(work.data_moves.begin(),
-                         machines::job_step(base::cat("Copying the volumes on ", node.name(), "."),
-                                            node, job("collect-volumes"), job("discard-volumes")));
+  machines::Steps& moves = work.steps[Phase::kDataMove];
+  moves.insert(moves.begin(),
+               machines::job_step(base::cat("Copying the volumes on ", node.name(), "."), node,
+                                  job("collect-volumes"), job("discard-volumes")));
 }
 
 }  // namespace systole::crmd::services

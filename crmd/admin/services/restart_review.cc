@@ -20,9 +20,8 @@ base::Result<machines::JobResult> read_file_on(Nodes& nodes, const std::string& 
 
 }  // namespace
 
-void review_files_before_restart(const cli::Call& call, const facts::Source& source,
-                                 change::Preview& preview, change::Review& found) {
-  if (!source.is_local()) return;
+void review_files_before_restart(const cli::Call& call, change::Preview& preview) {
+  if (!preview.source.is_local()) return;
   Nodes nodes(call, true, machines::Prompts::kNever);
   for (const prediction::Step& step : preview.prediction.steps) {
     const auto primitive = change::find_resource(preview.configuration.root(), step.configured_id);
@@ -35,7 +34,7 @@ void review_files_before_restart(const cli::Call& call, const facts::Source& sou
       preview.warnings.push_back(base::cat(member.identity(), " was not checked on ",
                                            step.action.node, ": ", done.error().message, "."));
     } else if (done->code != 0 && done->code != static_cast<int>(model::ExitCode::kUnimplemented)) {
-      found.objections.push_back(
+      preview.objections.push_back(
           base::cat(member.id, " could not start again (", failure_of(*done), ")"));
     }
   }

@@ -83,8 +83,7 @@ base::Result<std::vector<Difference>> open_differences(xml::Element configuratio
   return differences;
 }
 
-void object_to_lost_storage(const Difference& difference, const change::Preview& preview,
-                            change::Review& found) {
+void object_to_lost_storage(const Difference& difference, change::Preview& preview) {
   const std::string& name = difference.before.name;
   for (const Member& member : difference.before.members) {
     if (difference.after.existing(member.id) != nullptr ||
@@ -92,10 +91,10 @@ void object_to_lost_storage(const Difference& difference, const change::Preview&
       continue;
     // A deleted member stops at once, while the members after it go on.
     if (member.is(model::AgentRole::kMount) && is_active_in(preview.prediction.before, member.id)) {
-      found.objections.push_back(base::cat(
+      preview.objections.push_back(base::cat(
           member.id, " would be unmounted while it is in use; first run: systole stop ", name));
     } else if (member.is(model::AgentRole::kMirror)) {
-      found.objections.push_back(base::cat(name, " would go on without the data of its mirror"));
+      preview.objections.push_back(base::cat(name, " would go on without the data of its mirror"));
     }
   }
 }
@@ -116,7 +115,7 @@ base::Result<void> ServiceChange::add(xml::Element configuration, Difference dif
   return {};
 }
 
-base::Result<void> ServiceChange::review_services(change::Preview& preview, change::Review& found) {
+base::Result<void> ServiceChange::review_services(change::Preview& preview) {
   FirstStarts::hide_constraints(preview);
   if (preview.changes.empty()) return {};
   bool needs_device = false;
@@ -134,29 +133,31 @@ base::Result<void> ServiceChange::review_services(change::Preview& preview, chan
                                            " is stateless: it can run twice during a split of the "
                                            "network. When the split ends, one copy stays."));
     }
-    object_to_lost_storage(each, preview, found);
+    object_to_lost_storage(each, preview);
     if (each.before.form != Service::Form::kAbsent) continue;
     needs_device = needs_device || !each.after.is_stateless();
     if (!source_.is_local())
       review_.work().warnings.insert(
           "The nodes are not checked. Disable the units on each of them.");
   }
-  auto first = review_early_stops(differences_, source_, preview, found);
+  auto first = review_early_stops(differences_, preview);
   if (!first) return first.error();
   early_stops_ = *std::move(first);
   std::ranges::copy(review_.work().paused, std::back_inserter(early_stops_));
-  if (!review_witness_cover(source_, preview, found)) return {};
-  if (!needs_device || !preview.prediction.after.cluster.lacks_fence_device)
-    return change::object_to_outages(preview, source_, found);
-  found.objections.emplace_back(
+  if (!review_witness_cover(preview)) return {};
+  if (!needs_device || !preview.prediction.after.cluster.lacks_fence_device) {
+    change::object_to_outages(preview);
+    return {};
+  }
+  preview.objections.emplace_back(
       "the service would not start without a fence device; see systole fence --help");
-  found.advice =
+  preview.advice =
       base::cat(facts::kFencingChoices,
                 ".\nFor a service without shared data, add --stateless; it then needs no device.");
   return {};
 }
 
-change::Change ServiceChange::change() {
+base::Result<change::Plan> ServiceChange::plan() {
   const auto edit = [this](xml::Element configuration) {
     const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
     const auto open = done ? open_differences(configuration, differences_) : done.error();
@@ -166,37 +167,25 @@ change::Change ServiceChange::change() {
     for (const std::string& id : review_.work().paused) change::remove_temporary(configuration, id);
     return first_starts_.steer(configuration, *open);
   };
-  return review_.around({.request = {.edit = edit},
-                         .review = [this](change::Preview& preview, change::Review& found) {
-                           return review_services(preview, found);
-                         }});
+  auto made = change::make_plan(source_, {.edit = edit});
+  base::Result<void> done = made ? review_services(*made) : made.error();
+  if (done) done = review_.review(*made);
+  if (!done) return done.error();
+  return made;
 }
 
 base::Result<int> ServiceChange::apply(change::Application& application) {
-  std::optional<xml::Document> before;
-  change::Change whole = change();
-  whole.prepare = [&, prepare = whole.prepare](const change::Preview& preview) {
-    const xml::Element configuration =
-        before.emplace(xml::Document::copy_of(preview.cib.root().first_child("configuration")))
-            .root();
-    machines::Steps& interruptions = review_.work().interruptions;
-    if (!early_stops_.empty())
-      interruptions.insert(interruptions.begin(),
-                           early_stop_step(application, early_stops_, differences_, configuration));
-    first_starts_.prepare(application, preview);
-    base::Result<void> done = prepare(preview);
-    if (!done) return done;
-    const base::Result<void> begun = first_starts_.begin(application, preview);
-    return begun ? begun : base::Result<void>(whole.take_back(begun.error()));
-  };
-  const auto done = application.run(whole);
-  // The errors of the steps and of the commit have their explanation.
-  if (!done) return before ? done.error() : review_.runner().explain(done.error());
-  if (before) {
+  auto made = plan();
+  if (!made) return review_.runner().explain(made.error());
+  const xml::Element before = made->cib.root().first_child("configuration");
+  if (!early_stops_.empty())
+    made->steps[Phase::kEarlyStop] = {
+        early_stop_step(application, early_stops_, differences_, before)};
+  first_starts_.add_steps(*made, application);
+  if (const auto done = review_.run(application, *std::move(made)); !done) return done.error();
+  if (application.is_confirmed()) {
     if (auto finished = first_starts_.finish(application); !finished) return finished.error();
-    remove_unused_conditions(source_, before->root(), review_);
-    if (auto cleared = review_.runner().run(review_.work().after_commit); !cleared)
-      application.add_difference(cleared.error().message);
+    remove_unused_conditions(source_, before, review_);
   }
   if (application.verdict() != change::Verdict::kRefused) {
     for (const std::string& line : review_.work().last_words) application.say(line);

@@ -26,15 +26,15 @@ class ServiceChange {
   /// An edit that is made before the services are written.
   void begin_with(Edit edit) { first_edit_ = std::move(edit); }
 
-  /// For `systole plan`. It refers to this object.
-  change::Change change();
+  /// The plan refers to this object. Its steps are complete only in apply().
+  base::Result<change::Plan> plan();
   /// Shows the plan, asks, does the work and commits. Returns the exit code.
   base::Result<int> apply(change::Application& application);
 
   EditReview& review() { return review_; }
 
  private:
-  base::Result<void> review_services(change::Preview& preview, change::Review& found);
+  base::Result<void> review_services(change::Preview& preview);
 
   const facts::Source& source_;
   EditReview review_;

@@ -115,13 +115,14 @@ void plan_settings_copy(const DifferingFiles& files, Work& work) {
     work.announcements.push_back(
         base::cat(standby, " gets ", some_of(files.unset), " from ", files.source->name(),
                   ". It keeps what is replaced below ", machines::kStateFolder, "/replaced."));
-    work.settings.push_back(copying_step(files, files.unset));
+    work.steps[Phase::kSettings].push_back(copying_step(files, files.unset));
   }
   if (files.others.empty()) return;
-  work.offers.push_back(
-      {base::cat("Also make ", some_of(files.others), " on ", standby, " the same as on ",
-                 files.source->name(), "? What is replaced or removed is kept."),
-       copying_step(files, files.others)});
+  machines::Step& offer =
+      work.steps[Phase::kSettings].emplace_back(copying_step(files, files.others));
+  offer.question =
+      base::cat("Also make ", some_of(files.others), " on ", standby, " the same as on ",
+                files.source->name(), "? What is replaced or removed is kept.");
 }
 
 }  // namespace systole::crmd::services

@@ -124,24 +124,22 @@ base::Result<void> keep_on_node(xml::Element configuration, const std::string& s
 }
 
 void object_to_running(const change::Preview& stopped, const std::string& service,
-                       change::Review& found) {
+                       change::Preview& shown) {
   if (is_active_in(stopped.prediction.after, service))
-    found.objections.push_back(base::cat(service, " would keep running, outside of the cluster"));
+    shown.objections.push_back(base::cat(service, " would keep running, outside of the cluster"));
 }
 
 base::Result<std::vector<std::string>> review_early_stops(
-    const std::vector<Difference>& differences, const facts::Source& source,
-    change::Preview& preview, change::Review& found) {
+    const std::vector<Difference>& differences, change::Preview& preview) {
   std::vector<std::string> ids;
   for (const Difference& each : differences) {
     if (each.is_removal()) ids.push_back(each.before.name);
   }
   if (!ids.empty()) {
-    const auto stopped = change::make_preview({stopping(ids, differences), source});
-    const auto reviewed =
-        stopped ? change::object_to_outages(*stopped, source, found) : stopped.error();
-    if (!reviewed) return reviewed.error();
-    for (const std::string& name : ids) object_to_running(*stopped, name, found);
+    const auto stopped = change::make_preview({stopping(ids, differences), preview.source});
+    if (!stopped) return stopped.error();
+    change::object_to_outages(stopped->prediction, preview);
+    for (const std::string& name : ids) object_to_running(*stopped, name, preview);
   }
   for (const std::string& id : members_to_stop_first(differences, preview)) {
     preview.warnings.push_back(base::cat(id,
@@ -149,7 +147,7 @@ base::Result<std::vector<std::string>> review_early_stops(
                                          "after it are down until the change is complete."));
     ids.push_back(id);
   }
-  found.has_work = found.has_work || !ids.empty();
+  preview.has_work = preview.has_work || !ids.empty();
   return ids;
 }
 
@@ -157,7 +155,7 @@ machines::Step early_stop_step(change::Application& application,
                                const std::vector<std::string>& ids,
                                const std::vector<Difference>& differences, xml::Element before) {
   const auto run = [&application](const change::ChangeRequest& request) -> base::Result<void> {
-    const auto settled = application.run({.request = request, .must_settle = true});
+    const auto settled = application.commit(request);
     if (!settled) return settled.error();
     if (!*settled)
       return {base::Errc::kBusy, "the cluster did not act as predicted; see systole status"};

@@ -29,13 +29,12 @@ base::Result<void> keep_on_node(xml::Element configuration, const std::string& s
 
 /// Objects if a service still runs after the change of stopping().
 void object_to_running(const change::Preview& stopped, const std::string& service,
-                       change::Review& found);
+                       change::Preview& shown);
 
 /// Returns the ids of the services and members that must stop before the commit, and tells the
 /// user.
 base::Result<std::vector<std::string>> review_early_stops(
-    const std::vector<Difference>& differences, const facts::Source& source,
-    change::Preview& preview, change::Review& found);
+    const std::vector<Difference>& differences, change::Preview& preview);
 
 /// Taking it back restores the roles and relations of the configuration `before`, which must
 /// outlive it.

@@ -45,7 +45,7 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
   const auto add = [&](const std::string& unit, bool stops) {
     if (!disabled.insert(unit).second) return;
     if (stops) stopped.push_back(unit);
-    work.preparations.push_back(machines::disable_step(node, unit));
+    work.steps[Phase::kPreparation].push_back(machines::disable_step(node, unit));
     work.announcements.push_back(base::cat(unit, stops ? " is stopped and" : " is", " disabled on ",
                                            node.name(), " first."));
   };
@@ -67,12 +67,12 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
     interrupts = interrupts || stops;
   }
   if (!disabled.empty() && work.objections.empty() && !takeover.is_forced) {
-    verify_after(work.preparations.back(), node, disabled,
+    verify_after(work.steps[Phase::kPreparation].back(), node, disabled,
                  machines::managed_units(takeover.preview.configuration.root()));
   }
   if (!stopped.empty())
-    (interrupts ? work.interruptions : work.preparations)
-        .push_back(machines::stop_step(node, stopped));
+    work.steps[interrupts ? Phase::kInterruption : Phase::kPreparation].push_back(
+        machines::stop_step(node, stopped));
 }
 
 base::Result<void> plan_start_conditions(const Takeover& takeover, machines::Machine& node) {
@@ -88,7 +88,7 @@ base::Result<void> plan_start_conditions(const Takeover& takeover, machines::Mac
     names.merge(machines::units_with_condition(node, after));
   const auto conditions = machines::missing_conditions(node, after, names);
   if (!conditions) return conditions.error();
-  machines::append(takeover.work.preparations,
+  machines::append(takeover.work.steps[Phase::kPreparation],
                    machines::condition_steps(node, *conditions, newcomers));
   if (takeover.preview.changes.empty() && !conditions->empty())
     takeover.work.announcements.push_back(

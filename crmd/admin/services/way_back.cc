@@ -40,19 +40,11 @@ class PlainService {
         way_(application, service, node) {}
 
   Result<int> run(xml::Element before) {
-    const auto review = [this](change::Preview& preview, change::Review& found) {
-      return review_plan(preview, found);
-    };
-    const auto prepare = [](const change::Preview&) {
-      machines::survive_lost_terminal();
-      return Result<void>();
-    };
-    const auto paused = application_.run(
-        {.request = way_.pausing(), .review = review, .prepare = prepare, .must_settle = true});
+    auto plan = application_.plan(way_.pausing());
+    const Result<void> reviewed = plan ? review_plan(*plan) : plan.error();
+    const auto paused = reviewed ? edit_.run(application_, *std::move(plan)) : reviewed.error();
     if (!paused) return paused.error();
-    if (application_.verdict() == change::Verdict::kRefused ||
-        application_.verdict() == change::Verdict::kPlanned)
-      return application_.finish();
+    if (application_.is_declined()) return application_.finish();
     if (const auto copied = way_.copy_data(edit_.runner()); !copied) {
       // The copy needs the mounts, but a service that was stopped must stay so.
       if (change::is_disabled(change::find_resource(before, service_.name).value_or({})))
@@ -76,12 +68,10 @@ class PlainService {
 
  private:
   Result<void> leave_cluster() {
-    const Result<void> stopped = way_.stop_service();
-    const auto sentences = stopped ? way_.departure().put_copies_in_place() : stopped.error();
-    if (!sentences) return sentences.error();
-    for (const std::string& sentence : *sentences) application_.say(sentence);
-    const Result<void> deleted = way_.delete_service();
-    return deleted && !directories_.empty() ? way_.departure().mark_mirror_as_obsolete() : deleted;
+    Result<void> done = way_.stop_service();
+    if (done) done = way_.put_copies_in_place();
+    if (done) done = way_.delete_service();
+    return done && !directories_.empty() ? way_.departure().mark_mirror_as_obsolete() : done;
   }
 
   Result<void> plan_starts(change::Preview& preview) {
@@ -104,15 +94,16 @@ class PlainService {
     return {};
   }
 
-  Result<void> review_plan(change::Preview& preview, change::Review& found) {
+  Result<void> review_plan(change::Plan& preview) {
     const std::string& name = service_.name;
     for (const std::string& node : change::nodes_of(preview.prediction.before, name, false)) {
       if (node == node_.name()) continue;
       return {Errc::kBusy,
               cat(name, " runs on ", node, "; first run: systole move ", name, " ", node_.name())};
     }
-    found.has_work = true;
+    preview.has_work = true;
     preview.is_temporary = true;
+    preview.must_settle = true;
     if (!directories_.empty()) {
       preview.warnings.push_back(cat("The data of ", base::join(directories_, " and "),
                                      " are copied from the mirror to ", node_.name(),
@@ -121,10 +112,10 @@ class PlainService {
     preview.warnings.push_back(cat(name, " is then deleted, with its constraints."));
     const auto stopped = change::make_preview({stopping({name}), application_.source()});
     if (!stopped) return stopped.error();
-    object_to_running(*stopped, name, found);
+    object_to_running(*stopped, name, preview);
     preview.prediction.outages = stopped->prediction.outages;
-    const Result<void> done = change::object_to_outages(*stopped, application_.source(), found);
-    return done ? plan_starts(preview) : done;
+    change::object_to_outages(stopped->prediction, preview);
+    return plan_starts(preview);
   }
 
   change::Application& application_;
@@ -167,20 +158,17 @@ Result<void> WayBack::copy_data(machines::Runner& runner) {
   return runner.run_before_commit(departure_.copying_steps());
 }
 
-void WayBack::remove_constraints(xml::Element configuration) const {
-  change::remove_temporary(configuration, leading_resource(configuration, service_.name));
-  for (const Member& member : service_.members) change::remove_temporary(configuration, member.id);
-}
-
 /// A result that differs from the prediction is no error, so each caller checks what it needs.
 Result<void> WayBack::commit(const change::ChangeRequest& request) {
-  const auto done = application_.run({.request = request, .must_settle = true});
+  const auto done = application_.commit(request);
   return done ? Result<void>() : done.error();
 }
 
 void WayBack::resume() {
   const auto edit = [this](xml::Element configuration) {
-    remove_constraints(configuration);
+    change::remove_temporary(configuration, leading_resource(configuration, service_.name));
+    for (const Member& member : service_.members)
+      change::remove_temporary(configuration, member.id);
     return Result<void>();
   };
   // Otherwise the status names the constraint and the command that removes it.
@@ -198,6 +186,13 @@ Result<void> WayBack::stop_service() {
   };
   if (std::ranges::none_of(service_.members, is_active)) return {};
   return {Errc::kBusy, cat(service_.name, " has not stopped; see systole status")};
+}
+
+Result<void> WayBack::put_copies_in_place() {
+  const auto sentences = departure_.put_copies_in_place();
+  if (!sentences) return sentences.error();
+  for (const std::string& sentence : *sentences) application_.say(sentence);
+  return {};
 }
 
 Result<void> WayBack::delete_service() {
@@ -228,7 +223,7 @@ Result<int> make_plain_service(cli::Call& call, change::Application& application
   return PlainService(application, edit, *service, **machine).run(before);
 }
 
-void object_to_emptied_directories(const change::Preview& preview, change::Review& found) {
+void object_to_emptied_directories(change::Preview& preview) {
   const xml::Element before = preview.cib.root().first_child("configuration");
   const xml::Element after = preview.configuration.root();
   for (const cib::ServiceElements& each : cib::find_services(before)) {
@@ -239,10 +234,10 @@ void object_to_emptied_directories(const change::Preview& preview, change::Revie
       if (member.is_companion || is_cover(member) || !belongs_to_mirror(member, service) ||
           change::has_id(after, member.id))
         continue;
-      found.objections.push_back(cat(member.identity(),
-                                     " would be empty, because its data are on the mirror; use "
-                                     "systole service remove ",
-                                     name, " --keep-on NODE"));
+      preview.objections.push_back(cat(member.identity(),
+                                       " would be empty, because its data are on the mirror; use "
+                                       "systole service remove ",
+                                       name, " --keep-on NODE"));
     }
   }
 }

@@ -26,11 +26,11 @@ class WayBack {
   /// Lets the cluster run the programs again, after a failure of copy_data().
   void resume();
   base::Result<void> stop_service();
+  base::Result<void> put_copies_in_place();
   base::Result<void> delete_service();
 
  private:
   base::Result<void> commit(const change::ChangeRequest& request);
-  void remove_constraints(xml::Element configuration) const;
 
   change::Application& application_;
   Service service_;
@@ -43,6 +43,6 @@ base::Result<int> make_plain_service(cli::Call& call, change::Application& appli
                                      const std::string& name, const std::string& node);
 
 /// Objects to a change that deletes the mount of a mirror, because its directory would be empty.
-void object_to_emptied_directories(const change::Preview& preview, change::Review& found);
+void object_to_emptied_directories(change::Preview& preview);
 
 }  // namespace systole::crmd::services

@@ -43,8 +43,7 @@ void cover_by_witness(xml::Element configuration, const std::vector<Difference>&
   }
 }
 
-bool review_witness_cover(const facts::Source& source, change::Preview& preview,
-                          change::Review& found) {
+bool review_witness_cover(change::Preview& preview) {
   const xml::Element before = preview.cib.root();
   if (!cib::has_witness(before)) return true;
   std::vector<std::string> programs;
@@ -68,20 +67,20 @@ bool review_witness_cover(const facts::Source& source, change::Preview& preview,
     lacks_only_consent = lacks_only_consent && each.needs_only_consent;
   }
   if (clauses.empty()) return true;
-  if (can_fence_without_witness(before, source)) {
+  if (can_fence_without_witness(before, preview.source)) {
     for (const std::string& clause : clauses)
       preview.warnings.push_back(clause + ", so every failover will wait for a fence device.");
     return true;
   }
-  found.object(clauses);
+  preview.object(clauses);
   if (lacks_only_consent) {
-    found.advice = base::cat(
+    preview.advice = base::cat(
         "Systole does not know this agent, so --yes does not confirm it. Run the command without "
         "--yes.\nOr add --force, and then set ",
         model::kWitnessConsent, "=true for the resource.");
     return false;
   }
-  found.advice =
+  preview.advice =
       "No service would fail over. Keep the data on a --mirror, or first add a power device or "
       "sbd with a disk;\nsee systole fence add --help. To go on anyway, add --force.";
   return false;

@@ -17,7 +17,6 @@ void cover_by_witness(xml::Element configuration, const std::vector<Difference>&
 
 /// Names the programs that get the consent. Objects to a newly uncovered resource, unless other
 /// devices can fence the nodes; it then returns false.
-bool review_witness_cover(const facts::Source& source, change::Preview& preview,
-                          change::Review& found);
+bool review_witness_cover(change::Preview& preview);
 
 }  // namespace systole::crmd::services

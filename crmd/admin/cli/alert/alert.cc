@@ -253,9 +253,8 @@ Result<int> run_alert(cli::Call& call) {
   if (!application) return application.error();
   const facts::Source& source = application->source();
   if (action == "remove") {
-    return application->complete({.request = {.edit = [&](xml::Element root) {
-                                    return erase_recipient(root, *recipient);
-                                  }}});
+    return application->complete(change::ChangeRequest{
+        .edit = [&](xml::Element root) { return erase_recipient(root, *recipient); }});
   }
   if (action == "test") {
     if (!source.is_local() || call.has(change::kDryRun)) {
@@ -267,9 +266,11 @@ Result<int> run_alert(cli::Call& call) {
                           : cib.error();
     return sent ? Result<int>(0) : sent.error();
   }
-  const auto prepare = [&](const change::Preview& preview) -> Result<void> {
-    if (!source.is_local()) return {};
-    const auto sent = send_tests(call, *application, *recipient, preview.configuration.root());
+  auto plan = application->plan(
+      {.edit = [&](xml::Element root) { return put_recipient(root, *recipient); }});
+  if (!plan) return plan.error();
+  const auto test = [&, configuration = plan->configuration.root()]() -> Result<void> {
+    const auto sent = send_tests(call, *application, *recipient, configuration);
     if (sent) return {};
     if (!call.has(change::kForce)) {
       return {sent.error().code,
@@ -278,9 +279,8 @@ Result<int> run_alert(cli::Call& call) {
     call.warn(sent.error().message);
     return {};
   };
-  return application->complete(
-      {.request = {.edit = [&](xml::Element root) { return put_recipient(root, *recipient); }},
-       .prepare = prepare});
+  if (source.is_local()) plan->steps[change::Phase::kPreparation] = {{.run = test}};
+  return application->complete(*std::move(plan));
 }
 
 }  // namespace

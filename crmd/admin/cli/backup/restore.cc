@@ -118,24 +118,20 @@ class Restoration {
     if (!file || !process::write_all(file.get(), wanted.indented())) {
       return process::system_error("write the configuration", errno);
     }
-    machines::UnitNames returning;
-    const auto review = [&](change::Preview& preview, change::Review& found) {
-      found.object(objections_);
-      returning = machines::managed_units(configuration);
-      for (const std::string& unit : machines::managed_units(preview.cib.root()))
-        returning.erase(unit);
-      for (const std::string& unit : returning) {
-        preview.warnings.push_back(cat(unit, " is stopped and disabled on all nodes first."));
-      }
-      found.has_work =
-          std::ranges::any_of(pending_, [](const auto& files) { return !files.empty(); });
-      if (found.has_work) std::ranges::copy(describe(), std::back_inserter(preview.warnings));
-      found.has_work = found.has_work || has_started_;
-      change::object_to_unordered_stops(preview, "first use systole stop", found);
-      return Result<void>();
-    };
-    const auto prepare = [&](const change::Preview&) {
-      runner_.note_change();
+    auto plan = application.plan(
+        {.file = cat("/proc/self/fd/", file.get()), .ends_omitted_maintenance = true});
+    if (!plan) return plan.error();
+    plan->object(objections_);
+    machines::UnitNames returning = machines::managed_units(configuration);
+    for (const std::string& unit : machines::managed_units(plan->cib.root())) returning.erase(unit);
+    for (const std::string& unit : returning)
+      plan->warnings.push_back(cat(unit, " is stopped and disabled on all nodes first."));
+    plan->has_work =
+        std::ranges::any_of(pending_, [](const auto& files) { return !files.empty(); });
+    if (plan->has_work) std::ranges::copy(describe(), std::back_inserter(plan->warnings));
+    plan->has_work = plan->has_work || has_started_;
+    change::object_to_unordered_stops(*plan, "first use systole stop");
+    plan->steps[change::Phase::kPreparation].emplace_back().run = [&] {
       Result<void> done = write_files();
       for (const NewNode& machine : machines_) {
         // An earlier run may have written the units' files, and failed before this.
@@ -145,10 +141,7 @@ class Restoration {
       }
       return done ? restore_ports() : done;
     };
-    return application.complete(
-        {.request = {.file = cat("/proc/self/fd/", file.get()), .ends_omitted_maintenance = true},
-         .review = review,
-         .prepare = prepare});
+    return application.complete(*std::move(plan), &runner_);
   }
 
  private:

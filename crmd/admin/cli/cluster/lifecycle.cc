@@ -38,9 +38,10 @@ base::Result<std::vector<std::string>> objections_to_stop(const machines::Runnin
     if (!*runs) continue;
     const auto seen = machines::observe(*node);
     if (!seen) return seen.error();
-    change::Review found{cluster.objections_to_stop(*seen, names)};
-    found.object(machines::RunningCluster::objections_to_leave(*seen, names));
-    return found.objections;
+    std::vector<std::string> objections = cluster.objections_to_stop(*seen, names);
+    std::ranges::copy(machines::RunningCluster::objections_to_leave(*seen, names),
+                      std::back_inserter(objections));
+    return objections;
   }
   return std::vector<std::string>();
 }

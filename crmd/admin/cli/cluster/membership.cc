@@ -218,7 +218,7 @@ class Removal {
   }
 
   /// The node gives up its services, and the delay is in place before the others are only two.
-  change::Change drain(const facts::Source& source) {
+  Result<change::Plan> drain(const change::Application& application) {
     const auto edit = [this](xml::Element configuration) -> Result<void> {
       if (cluster_.find(name_) != nullptr) {
         fences::adapt_race_delay(configuration, revision_.settings,
@@ -227,27 +227,21 @@ class Removal {
       }
       return has_entry_ ? change::put_in_standby(configuration, name_) : Result<void>();
     };
-    const auto review = [this, &source](change::Preview& preview, change::Review& found) {
-      found.has_work = has_entry_ || cluster_.find(name_) != nullptr;
-      preview.warnings.push_back(found.has_work ? description()
-                                                : cat("There is no node ", name_, "."));
-      if (found.has_work && has_witness_) {
-        preview.warnings.emplace_back(
-            "The witness stays for a new second node. If none will come, run: systole fence remove "
-            "witness");
-      }
-      found.object(objections_);
-      found.object(prediction::staying_on(preview.prediction.after, name_));
-      if (loses_watchdog_) {
-        found.objections.emplace_back("the watchdog cannot fence in a cluster of two nodes");
-      }
-      return change::object_to_outages(preview, source, found);
-    };
-    const auto prepare = [this](const change::Preview&) {
-      runner_.note_change();
-      return Result<void>();
-    };
-    return {.request = {.edit = edit}, .review = review, .prepare = prepare, .must_settle = true};
+    auto plan = application.plan({.edit = edit});
+    if (!plan) return plan;
+    plan->must_settle = true;
+    plan->has_work = has_entry_ || cluster_.find(name_) != nullptr;
+    plan->warnings.push_back(plan->has_work ? description() : cat("There is no node ", name_, "."));
+    if (plan->has_work && has_witness_) {
+      plan->warnings.emplace_back(
+          "The witness stays for a new second node. If none will come, run: systole fence remove "
+          "witness");
+    }
+    plan->object(objections_);
+    plan->object(prediction::staying_on(plan->prediction.after, name_));
+    if (loses_watchdog_) plan->object({"the watchdog cannot fence in a cluster of two nodes"});
+    change::object_to_outages(plan->prediction, *plan);
+    return plan;
   }
 
   /// The cluster would start elsewhere what has failed to stop, once it has forgotten the node.
@@ -383,7 +377,8 @@ Result<int> remove(const Invocation& invocation) {
   if (!revision) return revision.error();
   Removal removal(invocation, *cluster, *std::move(revision), name);
   if (auto checked = removal.check(); !checked) return checked.error();
-  const auto drained = application->run(removal.drain(application->source()));
+  auto plan = removal.drain(*application);
+  const auto drained = plan ? application->run(*std::move(plan), &invocation.runner) : plan.error();
   if (!drained) return drained.error();
   if (!*drained) return application->finish();
   if (!invocation.call.has(change::kDryRun)) {
@@ -392,9 +387,8 @@ Result<int> remove(const Invocation& invocation) {
     if (done) done = removal.take_out();
     if (!done) return done.error();
   }
-  return application->complete({.request = {.edit = [&](xml::Element configuration) {
-                                  return forget_references(configuration, name);
-                                }}});
+  return application->complete(change::ChangeRequest{
+      .edit = [&](xml::Element root) { return forget_references(root, name); }});
 }
 
 }  // namespace systole::crmd::cluster_command

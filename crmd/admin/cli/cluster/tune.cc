@@ -63,25 +63,21 @@ class Tuning {
     return {};
   }
 
-  change::Change first_change() {
+  base::Result<change::Plan> first_change(const change::Application& application) {
     const auto edit = [this](xml::Element configuration) -> base::Result<void> {
       if (wanted_.token > old_token_) fences::adapt_race_delay(configuration, wanted_, old_token_);
       return raises_watchdog_ ? set_reset_time(configuration) : base::Result<void>();
     };
-    const auto review = [this](change::Preview& preview, change::Review& found) {
-      found.objections = objections_;
-      found.interrupts = !restarted_.empty();
-      found.has_work = found.interrupts || !objections_.empty() || !outdated_devices_.empty() ||
-                       conf_.text() != cluster_.conf().text() ||
-                       tolerance_ != machines::tolerance_of(cluster_.settings());
-      if (found.has_work) describe(preview.warnings);
-      return base::Result<void>();
-    };
-    const auto prepare = [this](const change::Preview& preview) {
-      if (!preview.changes.empty()) runner_.note_change();
-      return base::Result<void>();
-    };
-    return {.request = {.edit = edit}, .review = review, .prepare = prepare, .must_settle = true};
+    auto plan = application.plan({.edit = edit});
+    if (!plan) return plan;
+    plan->objections = objections_;
+    plan->interrupts_otherwise = !restarted_.empty();
+    plan->has_work = !restarted_.empty() || !objections_.empty() || !outdated_devices_.empty() ||
+                     conf_.text() != cluster_.conf().text() ||
+                     tolerance_ != machines::tolerance_of(cluster_.settings());
+    plan->must_settle = true;
+    if (plan->has_work) describe(plan->warnings);
+    return plan;
   }
 
   base::Result<void> change_nodes() {
@@ -93,12 +89,11 @@ class Tuning {
     return runner_.run(steps);
   }
 
-  change::Change last_change() const {
-    return {.request = {.edit = [this](xml::Element configuration) {
-              if (wanted_.token < old_token_)
-                fences::adapt_race_delay(configuration, wanted_, old_token_);
-              return set_reset_time(configuration);
-            }}};
+  change::ChangeRequest last_change() const {
+    return {.edit = [this](xml::Element configuration) {
+      if (wanted_.token < old_token_) fences::adapt_race_delay(configuration, wanted_, old_token_);
+      return set_reset_time(configuration);
+    }};
   }
 
  private:
@@ -197,7 +192,8 @@ base::Result<int> tune(const Invocation& invocation) {
   if (!cluster) return cluster.error();
   Tuning tuning(*cluster, invocation.runner, *tolerance);
   if (auto checked = tuning.check(); !checked) return checked.error();
-  const auto begun = application->run(tuning.first_change());
+  auto plan = tuning.first_change(*application);
+  const auto begun = plan ? application->run(*std::move(plan), &invocation.runner) : plan.error();
   if (!begun) return begun.error();
   if (!*begun) return application->finish();
   if (!call.has(change::kDryRun)) {

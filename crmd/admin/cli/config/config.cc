@@ -123,22 +123,21 @@ Result<int> apply_edited(cli::Call& call, Application& application, const Export
                          const std::string& path) {
   const auto text = process::read_file(path);
   if (!text) return text.error();
+  auto plan = application.plan(
+      {.file = *text == before.text ? "" : path, .ends_omitted_maintenance = true});
+  if (!plan) return plan.error();
+  const auto present = xml::Document::copy_of(plan->cib.root().first_child("configuration"));
+  change::remove_recorded_values(present.root());
+  if (!plan->changes.empty() &&
+      !change::same_but_for_maintained_properties(present.root(), before.configuration.root())) {
+    plan->objections.emplace_back(
+        "somebody changed the configuration while you were editing, and your text would take "
+        "that back");
+  }
+  change::object_to_unordered_stops(*plan, "first use systole stop");
+  change::object_to_outages(*plan);
   services::EditReview nodes(call, application.source(), services::Reach::kWherePossible);
-  const auto review = [&](change::Preview& preview, change::Review& found) -> Result<void> {
-    const auto present = xml::Document::copy_of(preview.cib.root().first_child("configuration"));
-    change::remove_recorded_values(present.root());
-    if (!preview.changes.empty() &&
-        !change::same_but_for_maintained_properties(present.root(), before.configuration.root())) {
-      found.objections.emplace_back(
-          "somebody changed the configuration while you were editing, and your text would take "
-          "that back");
-    }
-    change::object_to_unordered_stops(preview, "first use systole stop", found);
-    return change::object_to_outages(preview, application.source(), found);
-  };
-  return application.complete(nodes.around(
-      {.request = {.file = *text == before.text ? "" : path, .ends_omitted_maintenance = true},
-       .review = review}));
+  return nodes.complete(application, *std::move(plan));
 }
 
 Result<int> edit(cli::Call& call, bool in_crmsh) {
@@ -156,9 +155,7 @@ Result<int> edit(cli::Call& call, bool in_crmsh) {
   }
   const Result<void> edited = run_editor(path);
   auto code = edited ? apply_edited(call, *application, *before, path) : edited.error();
-  using change::Verdict;
-  const Verdict verdict = application->verdict();
-  const bool is_unused = !code || verdict == Verdict::kRefused || verdict == Verdict::kPlanned;
+  const bool is_unused = !code || application->is_declined();
   if (!is_unused || process::read_file(path).value_or("") == before->text) {
     ::unlink(path.c_str());
     return code;

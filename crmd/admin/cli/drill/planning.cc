@@ -51,12 +51,10 @@ base::Result<void> plan_move(const facts::Source& source, const change::Subject&
                              const std::string& node, std::set<std::vector<std::string>>& planned,
                              DrillPlan& plan) {
   const change::TemporaryLocation location = change::steer_towards(source, service, node);
-  const auto preview =
-      change::make_preview({change::set_temporary({}, service.top, location), source});
+  auto preview = change::make_preview({change::set_temporary({}, service.top, location), source});
   if (!preview) return preview.error();
-  change::Review found;
-  if (auto judged = change::object_to_outages(*preview, source, found); !judged) return judged;
-  if (preview->refusal || !found.objections.empty() ||
+  change::object_to_outages(preview->prediction, *preview);
+  if (preview->refusal || !preview->objections.empty() ||
       !change::has_arrived(preview->prediction.after, service, location)) {
     plan.lines.push_back(
         base::cat(node, " cannot take ", service.top, " (see systole explain ", service.top, ")."));
@@ -84,11 +82,11 @@ base::Result<void> plan_fencing(const facts::Source& source, const facts::FenceR
   const auto drain = [&](xml::Element configuration) {
     return drain_temporarily(configuration, node, {});
   };
-  const auto preview = change::make_preview({{.edit = drain}, source});
+  auto preview = change::make_preview({{.edit = drain}, source});
   if (!preview) return preview.error();
-  change::Review found{prediction::staying_on(preview->prediction.after, node)};
-  if (auto judged = change::object_to_outages(*preview, source, found); !judged) return judged;
-  for (const std::string& clause : found.objections) {
+  preview->object(prediction::staying_on(preview->prediction.after, node));
+  change::object_to_outages(preview->prediction, *preview);
+  for (const std::string& clause : preview->objections) {
     plan.objections.push_back(base::cat("without ", node, ", ", clause));
   }
   plan.victims.push_back(node);

@@ -97,12 +97,9 @@ Result<std::pair<change::Preview, change::Commit>> Rehearsal::commit(const Edit&
   for (int attempt = 1;; ++attempt) {
     auto preview = change::make_preview({{.edit = edit}, source_});
     if (preview && preview->refusal) return {Errc::kUnsafe, preview->refusal.value_or("")};
-    const auto cluster = preview ? facts::connect(source_.cib) : preview.error();
-    if (!cluster) return cluster.error();
-    auto done =
-        preview->changes.empty()
-            ? change::Commit{preview->cib.clone(), {}}
-            : change::commit(**cluster, *preview, [this] { return source_.read_options(); });
+    if (!preview) return preview.error();
+    auto done = preview->changes.empty() ? change::Commit{preview->cib.clone(), {}}
+                                         : change::commit(*preview);
     if (done) return std::pair(*std::move(preview), *std::move(done));
     if (done.error().code != Errc::kOldData || attempt == kCommitAttempts) return done.error();
   }
@@ -122,8 +119,7 @@ Result<void> Rehearsal::change(const Edit& edit, const std::string& title) {
   const Clock::time_point start = Clock::now();
   base::Milliseconds took{};
   const change::Settling settling = change::wait_until_settled(
-      source_.cib, done, timeout_, [this] { return source_.read_options(); },
-      [&](const change::Operation&) { took = since(start); });
+      source_, done.cib.root(), {timeout_, [&](const change::Operation&) { took = since(start); }});
   if (!settling.final_state) return {Errc::kTimeout, "the cluster did not settle in time"};
   const auto failure = std::ranges::find_if(settling.operations, &change::Operation::failed);
   if (failure != settling.operations.end()) return {Errc::kUnsafe, "the " + failure->text()};

@@ -42,14 +42,14 @@ struct Addition {
   fences::Relation relation = fences::Relation::kUnstated;
 };
 
-// These return the change, which may refer to `addition`. They change nothing themselves.
-base::Result<change::Change> add_power_device(const Addition& addition, const std::string& agent);
-base::Result<change::Change> add_sbd(const Addition& addition);
+// These return the plan, which may refer to `addition`. They change nothing themselves.
+base::Result<change::Plan> add_power_device(const Addition& addition, const std::string& agent);
+base::Result<change::Plan> add_sbd(const Addition& addition);
 
 /// Adds the remarks to the plan that the user sees.
-inline void report(const Remarks& remarks, change::Preview& preview, change::Review& review) {
+inline void report(const Remarks& remarks, change::Preview& preview) {
   preview.warnings.insert(preview.warnings.end(), remarks.warnings.begin(), remarks.warnings.end());
-  review.object(remarks.objections);
+  preview.object(remarks.objections);
 }
 
 /// Reads the metadata of a fence agent on this machine.

@@ -1,7 +1,6 @@
 #include "crmd/admin/cli/fence/delay.h"
 
 #include <algorithm>
-#include <iterator>
 
 #include "crmd/admin/change/application.h"
 #include "crmd/admin/cli/fence/actions.h"
@@ -50,12 +49,10 @@ base::Result<int> set_delay(cli::Call& call) {
         {configuration.parent(), facts::cluster_nodes(*cib->snapshot), {}});
     return {};
   };
-  const auto review = [&](change::Preview& preview, change::Review&) -> base::Result<void> {
-    std::ranges::copy(stretched.empty() ? fences::warnings_about_delay(*delay, token) : stretched,
-                      std::back_inserter(preview.warnings));
-    return {};
-  };
-  return application->complete({.request = {.edit = edit}, .review = review});
+  auto plan = application->plan({.edit = edit});
+  if (!plan) return plan.error();
+  report({stretched.empty() ? fences::warnings_about_delay(*delay, token) : stretched, {}}, *plan);
+  return application->complete(*std::move(plan));
 }
 
 }  // namespace systole::crmd::fence_command

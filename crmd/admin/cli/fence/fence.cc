@@ -130,17 +130,8 @@ base::Result<int> run_fence(cli::Call& call) {
   const Addition addition{
       call, *application, runner, {arguments.begin() + 2, arguments.end()}, *relation};
   if (arguments[1] == fences::kWitnessWord) return add_witness(addition);
-  auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
-  if (!change) return runner.explain(change.error());
-  change->prepare = [&runner, own = change->prepare](const change::Preview& preview) {
-    auto prepared = own ? own(preview) : base::Result<void>();
-    if (prepared && !preview.changes.empty()) {
-      runner.note_change();
-      runner.say("Changing the configuration.");
-    }
-    return prepared;
-  };
-  const auto done = application->run(*change);
+  auto plan = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
+  const auto done = plan ? application->run(*std::move(plan), &runner) : plan.error();
   if (!done) return runner.explain(done.error());
   const bool has_waited = application->verdict() != change::Verdict::kCommitted;
   if (*done && has_waited && application->source().is_local() && !call.has(change::kDryRun)) {

@@ -269,7 +269,7 @@ Result<ocf::Metadata> read_fence_metadata(const std::string& agent) {
   return text ? ocf::parse_metadata(*text) : text.error();
 }
 
-Result<change::Change> add_power_device(const Addition& addition, const std::string& agent) {
+Result<change::Plan> add_power_device(const Addition& addition, const std::string& agent) {
   const facts::Source& source = addition.application.source();
   const auto chosen =
       addition.call.duration(kDelay, {}, base::Milliseconds(1), std::chrono::hours(1));
@@ -317,13 +317,11 @@ Result<change::Change> add_power_device(const Addition& addition, const std::str
     addition.runner.say(
         cat("The device answers within ", text::duration_text(trial->slowest), "."));
   }
-  const auto review = [remarks, of_trial = Remarks{*waits, trial->failures}](
-                          change::Preview& preview, change::Review& found) {
-    report(*remarks, preview, found);
-    report(of_trial, preview, found);
-    return Result<void>();
-  };
-  return change::Change{.request = {.edit = edit}, .review = review};
+  auto plan = addition.application.plan({.edit = edit});
+  if (!plan) return plan;
+  report(*remarks, *plan);
+  report({*waits, trial->failures}, *plan);
+  return plan;
 }
 
 }  // namespace systole::crmd::fence_command

@@ -125,11 +125,11 @@ base::Result<int> remove_devices(cli::Call& call, const std::vector<std::string>
     }
     return {};
   };
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    report(remarks, preview, found);
-    return change::object_to_outages(preview, source, found);
-  };
-  return application->complete({.request = {.edit = edit}, .review = review});
+  auto plan = application->plan({.edit = edit});
+  if (!plan) return plan.error();
+  report(remarks, *plan);
+  change::object_to_outages(plan->prediction, *plan);
+  return application->complete(*std::move(plan));
 }
 
 }  // namespace systole::crmd::fence_command

@@ -120,11 +120,11 @@ class SbdSetup {
     return {};
   }
 
-  void review(change::Preview& preview, change::Review& found) const {
-    found.objections = objections_;
-    report(remarks_, preview, found);
-    found.interrupts = !restarted_.empty();
-    found.has_work = found.interrupts || !blank_disks_.empty();
+  void review(change::Preview& preview) const {
+    preview.objections = objections_;
+    report(remarks_, preview);
+    preview.interrupts_otherwise = !restarted_.empty();
+    preview.has_work = preview.interrupts_otherwise || !blank_disks_.empty();
     for (const std::string& disk : blank_disks_) {
       preview.warnings.push_back(base::cat(disk, " is formatted for sbd."));
     }
@@ -286,7 +286,7 @@ class SbdSetup {
 
 }  // namespace
 
-base::Result<change::Change> add_sbd(const Addition& addition) {
+base::Result<change::Plan> add_sbd(const Addition& addition) {
   if (!addition.application.source().is_local()) {
     return {base::Errc::kUsage, "sbd can be set up only on a node of the running cluster"};
   }
@@ -301,15 +301,13 @@ base::Result<change::Change> add_sbd(const Addition& addition) {
   base::Result<void> usable = setup->read_words(addition.words);
   if (usable) usable = setup->check();
   if (!usable) return usable.error();
-  return change::Change{
-      .request = {.edit =
-                      [setup](xml::Element configuration) { return setup->edit(configuration); }},
-      .review =
-          [setup](change::Preview& preview, change::Review& found) {
-            setup->review(preview, found);
-            return base::Result<void>();
-          },
-      .prepare = [setup](const change::Preview&) { return setup->prepare(); }};
+  auto plan =
+      addition.application.plan({.edit = [setup](xml::Element root) { return setup->edit(root); }});
+  if (!plan) return plan;
+  setup->review(*plan);
+  plan->steps[change::Phase::kPreparation] = {
+      machines::passive_step([setup] { return setup->prepare(); })};
+  return plan;
 }
 
 }  // namespace systole::crmd::fence_command

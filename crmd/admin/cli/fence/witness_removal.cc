@@ -44,22 +44,15 @@ base::Result<int> remove_from_cluster(machines::RunningCluster& cluster,
                                 facts::cluster_nodes(*seen->cib.snapshot), application.source());
     return {};
   };
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    found.has_work = !steps.empty();
-    if (found.has_work)
-      preview.warnings.emplace_back("The guards stop, and the witness's record is deleted.");
-    report(remarks, preview, found);
-    return change::object_to_outages(preview, application.source(), found);
-  };
-  const auto prepare = [&](const change::Preview&) {
-    runner.note_change();
-    return base::Result<void>();
-  };
-  const auto done =
-      application.run({.request = {.edit = edit}, .review = review, .prepare = prepare});
-  if (!done) return done.error();
-  const change::Verdict verdict = application.verdict();
-  if (verdict != change::Verdict::kRefused && verdict != change::Verdict::kPlanned) {
+  auto plan = application.plan({.edit = edit});
+  if (!plan) return plan.error();
+  plan->has_work = !steps.empty();
+  if (plan->has_work)
+    plan->warnings.emplace_back("The guards stop, and the witness's record is deleted.");
+  report(remarks, *plan);
+  change::object_to_outages(plan->prediction, *plan);
+  if (const auto done = application.run(*std::move(plan), &runner); !done) return done.error();
+  if (!application.is_declined()) {
     if (const auto ended = runner.run(steps); !ended) return ended.error();
     fences::discard_witnesses(*nodes, "", cluster.connector(), runner);
   }

@@ -58,15 +58,16 @@ class WitnessSetup {
   }
 
   base::Result<int> apply() {
-    const auto done = application_.run(
-        {.request = {.edit = [this](xml::Element configuration) { return edit(configuration); }},
-         .review = [this](change::Preview& preview,
-                          change::Review& found) { return review(preview, found); },
-         .prepare = [this](const change::Preview&) { return prepare(); },
-         .take_back = [this](const base::Error& error) { return runner_.take_back(error); }});
-    if (!done) return done.error();
-    const change::Verdict verdict = application_.verdict();
-    if (verdict != change::Verdict::kRefused && verdict != change::Verdict::kPlanned) {
+    auto plan = application_.plan({.edit = [this](xml::Element root) { return edit(root); }});
+    if (!plan) return plan.error();
+    review(*plan);
+    machines::Steps steps = needs_record() ? fences::witness_setup_steps(plan_) : machines::Steps();
+    // While the property is set, working guards must stay even if the commit fails.
+    if (!old_urls_.empty())
+      steps = {machines::passive_step([this, steps] { return runner_.run(steps); })};
+    plan->steps[change::Phase::kPreparation] = std::move(steps);
+    if (const auto done = application_.run(*std::move(plan), &runner_); !done) return done.error();
+    if (!application_.is_declined()) {
       fences::discard_witnesses(plan_.nodes, plan_.settings.id, cluster_.connector(), runner_);
       application_.say(base::cat("Both nodes use the witness at ", urls(), "."));
     }
@@ -170,8 +171,8 @@ class WitnessSetup {
          "a host or a power supply with a node."});
   }
 
-  base::Result<void> review(change::Preview& preview, change::Review& found) const {
-    found.has_work = needs_record();
+  void review(change::Preview& preview) const {
+    preview.has_work = needs_record();
     change::Warnings& warnings = preview.warnings;
     if (needs_record()) {
       describe_work(warnings);
@@ -187,15 +188,6 @@ class WitnessSetup {
     }
     if (!answers_.confirmed.empty())
       warnings.push_back(change::witness_consent_sentence(answers_.confirmed));
-    return {};
-  }
-
-  base::Result<void> prepare() {
-    if (!needs_record()) runner_.note_change();
-    const machines::Steps steps =
-        needs_record() ? fences::witness_setup_steps(plan_) : machines::Steps();
-    // While the property is set, working guards must stay even if the commit fails.
-    return old_urls_.empty() ? runner_.run_before_commit(steps) : runner_.run(steps);
   }
 
   change::Application& application_;

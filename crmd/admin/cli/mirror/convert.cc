@@ -26,34 +26,26 @@ class Conversion {
     if (goes_on && *goes_on) goes_on = start();
     if (!goes_on) return goes_on.error();
     if (!*goes_on) return application_.finish();
-    auto code = application_.complete({.request = change::set_temporary({}, clone_, {})});
+    auto code = application_.complete(change::set_temporary({}, clone_, {}));
     if (code) guardian_.dismiss();
     return code;
   }
 
  private:
   base::Result<bool> stop() {
-    const auto review = [&](change::Preview& preview, change::Review& found) {
-      preview.is_temporary = true;
-      preview.prediction.outages.clear();
-      preview.warnings.push_back(
-          base::cat("The mirror then starts again with the agent ocf:systole:mirror, and with new "
-                    "settings in ",
-                    mirrors::resource_path(name_), ". No data are copied."));
-      if (was_running() && !ends_[0].state.is_in_sync()) {
-        found.objections.emplace_back("the copies are not both current");
-      }
-      return base::Result<void>();
-    };
-    const auto start_guardian = [&](const change::Preview& preview) {
-      runner_.note_change();
-      return guardian_.start(application_, preview, clone_);
-    };
-    return application_.run(
-        {.request = change::set_temporary(application_.timeout(), clone_, {{.is_ban = true}}),
-         .review = review,
-         .prepare = start_guardian,
-         .must_settle = true});
+    auto plan = application_.plan(
+        change::set_temporary(application_.timeout(), clone_, {{.is_ban = true}}));
+    if (!plan) return plan.error();
+    plan->is_temporary = plan->must_settle = true;
+    plan->prediction.outages.clear();
+    plan->warnings.push_back(
+        base::cat("The mirror then starts again with the agent ocf:systole:mirror, and with new "
+                  "settings in ",
+                  mirrors::resource_path(name_), ". No data are copied."));
+    if (was_running() && !ends_[0].state.is_in_sync())
+      plan->object({"the copies are not both current"});
+    guardian_.add_to(*plan, application_, clone_);
+    return application_.run(*std::move(plan), &runner_);
   }
 
   base::Result<void> write_files() {
@@ -83,7 +75,7 @@ class Conversion {
           configuration, name_, {ends_[0].node->name(), ends_[1].node->name()});
       return done ? steering.edit(configuration) : done;
     };
-    return application_.run({.request = {.edit = edit}, .must_settle = true});
+    return application_.commit({.edit = edit});
   }
 
   bool was_running() const { return ends_[0].state.role == "Primary"; }
@@ -113,7 +105,7 @@ base::Result<int> convert(const Invocation& invocation) {
     if (auto fits = mirrors::check_for_native_agent(name, text); !fits) return fits.error();
     is_done = is_done && text == end.text;
   }
-  if (is_done) return invocation.application.complete({});
+  if (is_done) return invocation.application.complete(change::ChangeRequest());
   return Conversion(invocation, mirror->clone(), *std::move(ends)).run();
 }
 

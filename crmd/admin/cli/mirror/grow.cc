@@ -99,21 +99,18 @@ base::Result<int> grow(const Invocation& invocation) {
   const bool has_room = mirrors::require_room(smaller, size + (1U << 20U)).ok();
   if (auto current = mirrors::require_current(primary, name); has_room && !current)
     return current.error();
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    found.has_work = has_room || !fills_device(primary, *job);
-    preview.warnings.push_back(
-        has_room ? base::cat("The mirror grows from ", mirrors::size_text(size), " to ",
-                             mirrors::size_text(smaller.size),
-                             ". It cannot fail over until the new part has been copied.")
-                 : base::cat("The mirror already fills ", smaller.title, " (",
-                             mirrors::size_text(smaller.size),
-                             "); for more space, enlarge both disks."));
-    return base::Result<void>();
-  };
-  const auto prepare = [&](const change::Preview&) {
-    return invocation.runner.run(growth_steps(*ends, name, has_room, *job));
-  };
-  return invocation.application.complete({.review = review, .prepare = prepare});
+  auto plan = invocation.application.plan({});
+  if (!plan) return plan.error();
+  plan->has_work = has_room || !fills_device(primary, *job);
+  plan->warnings.push_back(
+      has_room
+          ? base::cat("The mirror grows from ", mirrors::size_text(size), " to ",
+                      mirrors::size_text(smaller.size),
+                      ". It cannot fail over until the new part has been copied.")
+          : base::cat("The mirror already fills ", smaller.title, " (",
+                      mirrors::size_text(smaller.size), "); for more space, enlarge both disks."));
+  plan->steps[change::Phase::kPreparation] = growth_steps(*ends, name, has_room, *job);
+  return invocation.application.complete(*std::move(plan), &invocation.runner);
 }
 
 }  // namespace systole::crmd::mirror_command

@@ -365,20 +365,19 @@ bool has_fail_count(xml::Element cib, const std::string& clone, const std::strin
 base::Result<int> run_replace(change::Application& application, Repair& repair,
                               const std::string& clone, const std::string& disk) {
   if (auto checked = repair.check_replacement(disk); !checked) return checked.error();
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    found.has_work =
-        !repair.is_replaced() || has_fail_count(preview.cib.root(), clone, repair.target());
-    if (found.has_work) preview.warnings.push_back(repair.replacement_text());
-    repair.add_objections(found.objections);
-    return base::Result<void>();
-  };
-  const auto prepare = [&](const change::Preview&) {
+  auto plan = application.plan({});
+  if (!plan) return plan.error();
+  plan->has_work =
+      !repair.is_replaced() || has_fail_count(plan->cib.root(), clone, repair.target());
+  if (plan->has_work) plan->warnings.push_back(repair.replacement_text());
+  repair.add_objections(plan->objections);
+  plan->steps[change::Phase::kPreparation].emplace_back().run = [&] {
     base::Result<void> done = repair.replace();
     if (done) done = repair.forget_failures(clone);
     if (done && repair.has_source()) application.say(kCatchingUp);
     return done;
   };
-  return application.complete({.review = review, .prepare = prepare});
+  return application.complete(*std::move(plan));
 }
 
 base::Result<int> run_discard(change::Application& application, machines::Runner& runner,
@@ -391,22 +390,15 @@ base::Result<int> run_discard(change::Application& application, machines::Runner
     repair.lift_ban_on_keeper(configuration, clone);
     return ban.edit(configuration);
   };
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    preview.is_temporary = true;
-    // A loss of data needs the same consent as an interruption.
-    found.interrupts = true;
-    preview.warnings.push_back(repair.loss_text());
-    return base::Result<void>();
-  };
+  auto plan = application.plan({.edit = edit});
+  if (!plan) return plan.error();
+  plan->is_temporary = plan->must_settle = true;
+  // A loss of data needs the same consent as an interruption.
+  plan->interrupts_otherwise = true;
+  plan->warnings.push_back(repair.loss_text());
   change::Guardian guardian;
-  const auto start_guardian = [&](const change::Preview& preview) {
-    runner.note_change();
-    return guardian.start(application, preview, clone);
-  };
-  const auto moved = application.run({.request = {.edit = edit},
-                                      .review = review,
-                                      .prepare = start_guardian,
-                                      .must_settle = true});
+  guardian.add_to(*plan, application, clone);
+  const auto moved = application.run(*std::move(plan), &runner);
   if (!moved) return moved.error();
   if (!*moved && application.verdict() != change::Verdict::kDiffers) {
     return application.finish();
@@ -415,8 +407,8 @@ base::Result<int> run_discard(change::Application& application, machines::Runner
   application.say(kCatchingUp);
   // LINBIT's agent withdraws the target's promotion score only at its next monitor.
   const auto forgotten = repair.forget_failures(clone);
-  auto code = forgotten ? application.complete({.request = change::set_temporary({}, clone, {})})
-                        : forgotten.error();
+  auto code =
+      forgotten ? application.complete(change::set_temporary({}, clone, {})) : forgotten.error();
   if (code) guardian.dismiss();
   return code;
 }

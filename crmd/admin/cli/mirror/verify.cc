@@ -36,17 +36,16 @@ base::Result<int> verify(const Invocation& invocation) {
   if (!ends) return ends.error();
   const mirrors::End& source = ends->front();
   if (auto current = mirrors::require_current(source, name); !current) return current.error();
-  const auto review = [](change::Preview& preview, change::Review& found) {
-    found.has_work = true;
-    preview.warnings.emplace_back("Both disks are read completely, while the service runs.");
-    return base::Result<void>();
-  };
-  const auto prepare = [&](const change::Preview&) {
+  auto plan = application.plan({});
+  if (!plan) return plan.error();
+  plan->has_work = true;
+  plan->warnings.emplace_back("Both disks are read completely, while the service runs.");
+  plan->steps[change::Phase::kPreparation].emplace_back().run = [&] {
     application.say("Comparing the copies. If you interrupt this command, the comparison goes on.");
     if (source.state.is_verifying()) return base::Result<void>();
     return mirrors::drbdadm(*source.node, name, {"--", "--start=0", "verify"});
   };
-  const auto begun = application.run({.review = review, .prepare = prepare});
+  const auto begun = application.run(*std::move(plan));
   if (!begun) return begun.error();
   if (!*begun) return application.finish();
   const auto state = await_verify(invocation, *source.node);

@@ -26,6 +26,23 @@ base::Result<void> plan_difference(const facts::Source& source, const std::strin
   return added ? added : work.review().runner().explain(added.error());
 }
 
+void describe_removal(const services::Service& present, const std::string& name,
+                      change::Plan& plan) {
+  plan.warnings.push_back(present.form == services::Service::Form::kAbsent
+                              ? base::cat("There is no resource ", name, ".")
+                              : base::cat(name, " is then deleted, with its constraints."));
+  if (const services::Member* mirror = present.first(model::AgentRole::kMirror)) {
+    plan.warnings.push_back(base::cat(
+        "The mirror keeps its data. The same 'service add' brings them back",
+        mirror->identity() == name ? "" : ", with the old name " + mirror->identity(), "."));
+  }
+  if (const auto emptied = services::mirrored_directories(present); !emptied.empty()) {
+    plan.warnings.push_back(base::cat(base::join(emptied, " and "),
+                                      " will be empty on all nodes. To go on with the ",
+                                      "data on one server, add --keep-on NODE."));
+  }
+}
+
 }  // namespace
 
 base::Result<int> add_service(cli::Call& call, change::Application& application,
@@ -38,11 +55,7 @@ base::Result<int> add_service(cli::Call& call, change::Application& application,
           work.review().examine_again(member.id);
         return services::as_added(present, services::read_words(call));
       });
-  if (!planned) return planned.error();
-  work.review().end_with({.description = "Changing the configuration.",
-                          .run = [] { return base::Result<void>(); },
-                          .take_back = machines::nothing_to_take_back});
-  return work.apply(application);
+  return planned ? work.apply(application) : planned.error();
 }
 
 base::Result<int> change_service(cli::Call& call, change::Application& application,
@@ -80,39 +93,22 @@ base::Result<int> remove_service(cli::Call& call, change::Application& applicati
   if (!before) return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
   const auto present = services::read_service(before, name);
   if (!present) return present.error();
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    preview.warnings.push_back(present->form == services::Service::Form::kAbsent
-                                   ? base::cat("There is no resource ", name, ".")
-                                   : base::cat(name, " is then deleted, with its constraints."));
-    if (const services::Member* mirror = present->first(model::AgentRole::kMirror)) {
-      preview.warnings.push_back(base::cat(
-          "The mirror keeps its data. The same 'service add' brings them back",
-          mirror->identity() == name ? "" : ", with the old name " + mirror->identity(), "."));
-    }
-    if (const auto emptied = services::mirrored_directories(*present); !emptied.empty()) {
-      preview.warnings.push_back(base::cat(base::join(emptied, " and "),
-                                           " will be empty on all nodes. To go on with the ",
-                                           "data on one server, add --keep-on NODE."));
-    }
-    services::object_to_running(preview, name, found);
-    return change::object_to_outages(preview, application.source(), found);
-  };
-  const auto erase = [&](xml::Element configuration) {
+  const change::ChangeRequest erase{.edit = [&](xml::Element configuration) {
     return services::write_differences(configuration, {{*present, {name}}});
-  };
-  const auto prepare = [](const change::Preview&) {
-    machines::survive_lost_terminal();
-    return base::Result<void>();
-  };
-  const auto stopped = application.run({.request = services::stopping({name}),
-                                        .review = review,
-                                        .prepare = prepare,
-                                        .must_settle = true});
-  if (!stopped) return stopped.error();
-  if (!*stopped) return application.finish();
-  const auto erased = application.run({.request = {.edit = erase}, .review = review});
-  if (!erased) return erased.error();
+  }};
+  auto plan = application.plan(services::stopping({name}));
+  const bool stops_first = plan && !plan->changes.empty();
+  if (plan && !stops_first) plan = application.plan(erase);
+  if (!plan) return plan.error();
+  plan->must_settle = plan->is_temporary = stops_first;
+  describe_removal(*present, name, *plan);
+  services::object_to_running(*plan, name, *plan);
+  change::object_to_outages(plan->prediction, *plan);
   services::EditReview nodes(call, application.source(), services::Reach::kWherePossible);
+  auto done = application.run(*std::move(plan), &nodes.runner());
+  if (done && !*done && (stops_first || application.is_declined())) return application.finish();
+  if (done && stops_first) done = application.commit(erase, false);
+  if (!done) return done.error();
   services::remove_unused_conditions(application.source(), before, nodes);
   return application.finish();
 }
@@ -123,30 +119,30 @@ base::Result<int> add_start_conditions(cli::Call& call, change::Application& app
     return {base::Errc::kUsage, "'guard' works only on a node of the cluster"};
   services::EditReview edit(call, application.source(), services::Reach::kAllNodes);
   if (const auto cluster = edit.nodes().cluster(); !cluster) return cluster.error();
-  const auto review = [&](change::Preview& preview, change::Review& found) -> base::Result<void> {
-    const xml::Element configuration = preview.configuration.root();
-    const auto service = change::find_resource(configuration, name);
-    if (!service) return service.error();
-    machines::UnitNames units = machines::conditionable_units(*service);
-    std::erase_if(units, [all = machines::conditionable_units(configuration)](
-                             const std::string& unit) { return !all.contains(unit); });
-    if (units.empty())
-      return {base::Errc::kUsage,
-              base::cat(name, " has no resource of the class systemd outside of a clone")};
-    edit.nodes().leave_out_voters(configuration);
-    edit.nodes().ask([&](machines::Machine& node) -> base::Result<void> {
-      const auto missing = machines::missing_conditions(node, configuration, units);
-      if (!missing) return missing.error();
-      for (const auto& condition : *missing)
-        preview.warnings.push_back(base::cat(condition.first, " will start on ", node.name(),
-                                             " only while the cluster runs ", name, " there."));
-      machines::append(edit.work().preparations, machines::condition_steps(node, *missing, {}));
-      return {};
-    });
-    found.has_work = !edit.nodes().unreachable().empty();
+  auto plan = application.plan({});
+  if (!plan) return plan.error();
+  const xml::Element configuration = plan->configuration.root();
+  const auto service = change::find_resource(configuration, name);
+  if (!service) return service.error();
+  machines::UnitNames units = machines::conditionable_units(*service);
+  std::erase_if(units, [all = machines::conditionable_units(configuration)](
+                           const std::string& unit) { return !all.contains(unit); });
+  if (units.empty())
+    return {base::Errc::kUsage,
+            base::cat(name, " has no resource of the class systemd outside of a clone")};
+  edit.nodes().leave_out_voters(configuration);
+  edit.nodes().ask([&](machines::Machine& node) -> base::Result<void> {
+    const auto missing = machines::missing_conditions(node, configuration, units);
+    if (!missing) return missing.error();
+    for (const auto& condition : *missing)
+      plan->warnings.push_back(base::cat(condition.first, " will start on ", node.name(),
+                                         " only while the cluster runs ", name, " there."));
+    machines::append(plan->steps[change::Phase::kPreparation],
+                     machines::condition_steps(node, *missing, {}));
     return {};
-  };
-  return application.complete(edit.around({.review = review}));
+  });
+  plan->has_work = !edit.nodes().unreachable().empty();
+  return edit.complete(application, *std::move(plan));
 }
 
 }  // namespace systole::crmd::service_command

@@ -119,18 +119,18 @@ base::Result<int> apply_assignments(cli::Call& call,
     }
     return {};
   };
+  auto plan = application->plan({.edit = edit});
+  if (!plan) return plan.error();
+  if (std::ranges::count(assignments, "stonith-enabled", &change::Assignment::name) > 0 &&
+      !plan->prediction.after.cluster.fencing_enabled) {
+    plan->warnings.emplace_back(
+        "Without fencing, a split of the network makes services run twice, which corrupts shared "
+        "or mirrored data. For services without such data, prefer systole service add "
+        "--stateless.");
+  }
+  change::object_to_outages(*plan);
   services::EditReview nodes(call, application->source(), services::Reach::kWherePossible);
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    if (std::ranges::count(assignments, "stonith-enabled", &change::Assignment::name) > 0 &&
-        !preview.prediction.after.cluster.fencing_enabled) {
-      preview.warnings.emplace_back(
-          "Without fencing, a split of the network makes services run twice, which corrupts shared "
-          "or mirrored data. For services without such data, prefer systole service add "
-          "--stateless.");
-    }
-    return change::object_to_outages(preview, application->source(), found);
-  };
-  return application->complete(nodes.around({.request = {.edit = edit}, .review = review}));
+  return nodes.complete(*application, *std::move(plan));
 }
 
 base::Result<std::vector<change::Assignment>> read_assignments(const cli::Call& call,

@@ -59,7 +59,7 @@ void forget(xml::Element failure) {
 }
 
 /// Makes `preview` show the forgotten failures as its changes, and predicts what follows.
-Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::Source& source) {
+Result<void> preview_cleanup(Preview& preview, const Scope& scope) {
   const xml::Document cleaned = preview.cib.clone();
   std::set<std::string> names;
   for (const xml::Element state : cleaned.root().first_child("status").children("node_state")) {
@@ -77,7 +77,7 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::
   for (const std::string& name : names) {
     preview.changes.push_back({change::ObjectChange::Kind::kRemoved, "failures", name});
   }
-  const auto snapshot = cib_model::read_snapshot(cleaned.root(), source.read_options());
+  const auto snapshot = cib_model::read_snapshot(cleaned.root(), preview.read_options);
   if (!snapshot) return snapshot.error();
   preview.prediction = prediction::predict(*snapshot);
   preview.downtimes.assign(preview.prediction.steps.size(), std::nullopt);
@@ -123,27 +123,23 @@ Result<int> run_cleanup(cli::Call& call) {
   }
   const std::vector<std::string>& arguments = call.arguments();
   std::vector<std::string> targets = {""};
-  const auto review = [&](Preview& preview, change::Review& found) -> Result<void> {
-    const xml::Element configuration = preview.configuration.root();
-    Scope scope{{}, arguments.size() > 1 ? arguments[1] : ""};
-    if (arguments.size() > 1 && !change::has_node(configuration, scope.node)) {
-      return {Errc::kNotFound, cat("the configuration has no node '", scope.node, "'")};
-    }
-    if (!arguments.empty()) {
-      const auto resource = change::find_resource(configuration, arguments[0]);
-      if (!resource) return resource.error();
-      targets = add_service_to_scope(configuration, *resource, scope);
-    }
-    if (auto made = preview_cleanup(preview, scope, source); !made) return made;
-    return change::object_to_outages(preview, source, found);
-  };
-  const auto perform = [&]() -> Result<void> {
-    for (const std::string& target : targets) {
-      if (auto done = clean_up(call, target); !done) return done;
-    }
-    return {};
-  };
-  return application->complete({.review = review, .perform = perform});
+  auto plan = application->plan({});
+  if (!plan) return plan.error();
+  const xml::Element configuration = plan->configuration.root();
+  Scope scope{{}, arguments.size() > 1 ? arguments[1] : ""};
+  if (arguments.size() > 1 && !change::has_node(configuration, scope.node)) {
+    return {Errc::kNotFound, cat("the configuration has no node '", scope.node, "'")};
+  }
+  if (!arguments.empty()) {
+    const auto resource = change::find_resource(configuration, arguments[0]);
+    if (!resource) return resource.error();
+    targets = add_service_to_scope(configuration, *resource, scope);
+  }
+  if (auto made = preview_cleanup(*plan, scope); !made) return made.error();
+  change::object_to_outages(*plan);
+  for (const std::string& target : targets)
+    plan->steps[change::Phase::kCommit].push_back({.run = [&] { return clean_up(call, target); }});
+  return application->complete(*std::move(plan));
 }
 
 }  // namespace

@@ -18,7 +18,6 @@ using base::Errc;
 using base::Result;
 using change::Application;
 using change::Preview;
-using change::Review;
 using policy::view::View;
 
 constexpr std::string_view kMoveHelp =
@@ -75,31 +74,25 @@ void abandon_migrations(Application& application, const std::string& resource) {
                         " has failed. Before the next one, see systole claims."));
 }
 
-/// Sets the constraints one after the other, and removes the last. True if the cluster did as
-/// predicted.
-Result<bool> steer(Application& application, const std::string& resource,
-                   const std::vector<change::TemporaryLocation>& locations,
-                   const std::function<Result<void>(Preview&, Review&)>& review) {
+/// Runs a plan that sets a constraint, replaces that with the `later` ones, and removes the last.
+/// True if the cluster did as predicted.
+Result<bool> steer(Application& application, const std::string& resource, change::Plan plan,
+                   const std::vector<change::TemporaryLocation>& later = {}) {
   change::Guardian guardian;
-  for (std::size_t step = 0; step < locations.size(); ++step) {
-    const auto done = application.run(
-        {.request = steering(application, resource, locations[step]),
-         .review = review,
-         .prepare =
-             [&](const Preview& preview) { return guardian.start(application, preview, resource); },
-         .must_settle = step + 1 < locations.size()});
-    if (!done) return done.error();
-    if (!*done) break;
-  }
+  guardian.add_to(plan, application, resource);
+  plan.must_settle = !later.empty();
+  auto done = application.run(std::move(plan));
+  for (std::size_t step = 0; done && *done && step < later.size(); ++step)
+    done =
+        application.commit(steering(application, resource, later[step]), step + 1 < later.size());
+  if (!done) return done.error();
   using change::Verdict;
   const Verdict verdict = application.verdict();
   // Without a settled cluster, the guardian removes the constraint later.
   if (verdict == Verdict::kSettled || verdict == Verdict::kDiffers) {
     if (verdict == Verdict::kDiffers) abandon_migrations(application, resource);
     application.say("Removing the temporary constraint.");
-    const auto removed = application.run(
-        {.request = change::set_temporary(application.timeout(), resource, std::nullopt),
-         .must_settle = true});
+    const auto removed = application.commit(change::set_temporary({}, resource, {}));
     if (!removed) return removed.error();
     guardian.dismiss();
   }
@@ -146,14 +139,14 @@ bool steers_promotion(const Preview& preview, const std::string& resource) {
 /// The target of an abandoned migration keeps its claim until the guest stops. The interlock would
 /// refuse the next migration, and the cluster would then restart the guest instead. Only a person
 /// may release a claim.
-void object_to_claimed_targets(const Preview& preview, const facts::Source& source,
-                               Review& review) {
+void object_to_claimed_targets(Preview& preview) {
   for (const prediction::Step& step : preview.prediction.steps) {
-    if (step.action.kind != policy::view::ActionKind::kMigrate || !source.is_local()) continue;
+    if (step.action.kind != policy::view::ActionKind::kMigrate || !preview.source.is_local())
+      continue;
     const client::ClaimList list = client::list_claims().value_or({});
     for (const client::Claim& claim : list.claims) {
       if (claim.resource != step.configured_id || claim.node != step.action.node) continue;
-      review.objections.push_back(cat(
+      preview.objections.push_back(cat(
           claim.resource, " would restart instead of migrating, because ", claim.node,
           " still has a claim on it; if it does not run there, first run: systole claims release ",
           claim.resource, " ", claim.node));
@@ -161,28 +154,29 @@ void object_to_claimed_targets(const Preview& preview, const facts::Source& sour
   }
 }
 
-Result<void> review_move(Preview& preview, Review& review, const facts::Source& source,
-                         const change::Subject& subject, const change::TemporaryLocation& wanted) {
+Result<void> review_move(Preview& preview, const change::Subject& subject,
+                         const change::TemporaryLocation& wanted) {
   preview.is_temporary = true;
   preview.warnings.emplace_back("The constraint is removed when the move is complete.");
-  object_to_claimed_targets(preview, source, review);
+  object_to_claimed_targets(preview);
   const std::string advice = cat(" (see systole explain ", subject.top, ")");
   if (!change::has_arrived(preview.prediction.after, subject, wanted)) {
-    review.objections.push_back(cat(
+    preview.objections.push_back(cat(
         subject.top, wanted.is_ban ? " would not move to another node than " : " cannot run on ",
         wanted.node, advice));
   } else if (!wanted.promoted_role || steers_promotion(preview, subject.top)) {
     // The agent changes the promotion scores, so without a constraint the role is expected to stay.
-    const auto afterwards = change::predict_removal(preview, source);
+    const auto afterwards = change::predict_removal(preview);
     if (!afterwards) return afterwards.error();
     if (!change::has_arrived(afterwards->after, subject, wanted)) {
-      review.objections.push_back(cat(subject.top,
-                                      " would move back, because a constraint or the load "
-                                      "outweighs its resource-stickiness",
-                                      advice));
+      preview.objections.push_back(cat(subject.top,
+                                       " would move back, because a constraint or the load "
+                                       "outweighs its resource-stickiness",
+                                       advice));
     }
   }
-  return change::object_to_outages(preview, source, review);
+  change::object_to_outages(preview);
+  return {};
 }
 
 Result<int> run_move(cli::Call& call) {
@@ -195,11 +189,12 @@ Result<int> run_move(cli::Call& call) {
   const auto wanted = choose_destination(source, *view, *subject, call.arguments());
   if (!wanted) return wanted.error();
   if (change::has_arrived(*view, *subject, *wanted)) {
-    return application->complete({.request = change::set_temporary({}, subject->top, {})});
+    return application->complete(change::set_temporary({}, subject->top, {}));
   }
-  const auto steered = steer(*application, subject->top, {*wanted}, [&](Preview& plan, Review& it) {
-    return review_move(plan, it, source, *subject, *wanted);
-  });
+  auto plan = application->plan(steering(*application, subject->top, *wanted));
+  const Result<void> reviewed = plan ? review_move(*plan, *subject, *wanted) : plan.error();
+  const auto steered =
+      reviewed ? steer(*application, subject->top, *std::move(plan)) : reviewed.error();
   if (!steered) return steered.error();
   if (const auto now = change::read_view(source);
       *steered && now && !change::has_arrived(*now, *subject, *wanted)) {
@@ -215,13 +210,11 @@ bool is_half_restarted(const View& view, const std::string& id) {
 }
 
 Result<int> finish_restart(cli::Call& call, Application& application, const std::string& id) {
-  const auto review = [&](Preview& preview, Review& found) {
-    preview.warnings.push_back(cat("An earlier command has stopped ", id, " already."));
-    return change::object_to_outages(preview, application.source(), found);
-  };
-  const auto done =
-      application.run({.request = change::set_temporary({}, id, {}), .review = review});
-  if (!done) return done.error();
+  auto plan = application.plan(change::set_temporary({}, id, {}));
+  if (!plan) return plan.error();
+  plan->warnings.push_back(cat("An earlier command has stopped ", id, " already."));
+  change::object_to_outages(*plan);
+  if (const auto done = application.run(*std::move(plan)); !done) return done.error();
   return finish_if_running(call, application, {id});
 }
 
@@ -237,26 +230,23 @@ Result<int> run_restart(cli::Call& call) {
   if (!subject) return subject.error();
   // A constraint cannot name a resource inside a clone.
   const std::string& id = subject->is_multiple ? subject->top : subject->id;
-  std::vector<change::TemporaryLocation> steps = {{.is_ban = true}};
+  std::vector<change::TemporaryLocation> steps;
   if (!subject->is_multiple) steps.push_back({.node = subject->nodes.front()});
   if (const auto promoted = change::nodes_of(*view, subject->top, true); promoted.size() == 1) {
     steps.push_back({.node = promoted.front(), .promoted_role = true});
   }
-  const auto review = [&](Preview& preview, Review& found) -> Result<void> {
-    preview.is_temporary = true;
-    preview.warnings.emplace_back("The constraint is then removed, and everything starts again.");
-    if (preview.prediction.steps.empty()) {
-      found.objections.push_back(cat("the cluster would not stop ", id));
-    }
-    services::review_files_before_restart(call, source, preview, found);
-    const auto afterwards = change::predict_removal(preview, source);
-    if (!afterwards) return afterwards.error();
-    change::add_restart_downtimes(preview, source);
-    // The outages of the first step are the purpose of the command.
-    preview.prediction.outages = afterwards->outages;
-    return change::object_to_outages(*afterwards, preview, source, found);
-  };
-  const auto steered = steer(*application, id, steps, review);
+  auto plan = application->plan(steering(*application, id, {.is_ban = true}));
+  const auto afterwards = plan ? change::predict_removal(*plan) : plan.error();
+  if (!afterwards) return afterwards.error();
+  plan->is_temporary = true;
+  plan->warnings.emplace_back("The constraint is then removed, and everything starts again.");
+  if (plan->prediction.steps.empty()) plan->object({cat("the cluster would not stop ", id)});
+  services::review_files_before_restart(call, *plan);
+  change::add_restart_downtimes(*plan);
+  // The outages of the first step are the purpose of the command.
+  plan->prediction.outages = afterwards->outages;
+  change::object_to_outages(*afterwards, *plan);
+  const auto steered = steer(*application, id, *std::move(plan), steps);
   if (!steered) return steered.error();
   return finish_if_running(call, *application, {subject->id});
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "crmd/admin/change/progress.h"
 #include "lib/base/strings.h"
 #include "policy/view/build_view.h"
 
@@ -50,9 +49,9 @@ base::Result<int> finish_if_running(const cli::Call& call, change::Application& 
   if (verdict == kUnchanged && !std::ranges::all_of(ids, runs)) {
     // The cluster may be starting them already.
     change::Settling settling = change::wait_until_settled(
-        source.cib, {cib->document.clone(), {}}, application.timeout(),
-        [&] { return source.read_options(); },
-        [&](const change::Operation& each) { application.say("  " + each.text()); });
+        source, cib->document.root(),
+        {.timeout = application.timeout(),
+         .report = [&](const change::Operation& each) { application.say("  " + each.text()); }});
     if (settling.final_state) view = *std::move(settling.final_state);
   }
   for (const std::string& id : ids) {

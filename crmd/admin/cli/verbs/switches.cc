@@ -24,18 +24,17 @@ using change::is_disabled;
 using change::kInstance;
 using change::kMeta;
 using change::Preview;
-using change::Review;
 
 /// Changes the configuration for one argument of the command.
 using Switch = std::function<Result<void>(xml::Element configuration, const std::string& name)>;
 /// Adds objections or warnings that concern one argument.
-using Scrutiny = std::function<void(Preview&, const std::string& name, Review&)>;
+using Scrutiny = std::function<void(Preview&, const std::string& name)>;
 
 /// What must be true for the command to succeed.
 enum class Aim : std::uint8_t { kAsPredicted, kRunning };
 
 Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names, const Switch& edit,
-                         const Scrutiny& scrutinize = {}, Aim aim = Aim::kAsPredicted) {
+                         const Scrutiny& scrutinize, Aim aim = Aim::kAsPredicted) {
   if (names.empty())
     return {Errc::kUsage, cat("a name is missing; see ", call.program(), " --help")};
   auto application = Application::open(call);
@@ -46,14 +45,11 @@ Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names,
     }
     return {};
   };
-  const auto review = [&](Preview& preview, Review& found) {
-    for (const std::string& name : names) {
-      if (scrutinize) scrutinize(preview, name, found);
-    }
-    return change::object_to_outages(preview, application->source(), found);
-  };
-  const auto done = application->run({.request = {.edit = edit_all}, .review = review});
-  if (!done) return done.error();
+  auto plan = application->plan({.edit = edit_all});
+  if (!plan) return plan.error();
+  for (const std::string& name : names) scrutinize(*plan, name);
+  change::object_to_outages(*plan);
+  if (const auto done = application->run(*std::move(plan)); !done) return done.error();
   if (aim == Aim::kRunning) return finish_if_running(call, *application, names);
   return application->finish();
 }
@@ -101,23 +97,23 @@ void say_why_stopped(Preview& preview, const std::string& id) {
   for (const std::string& message : waits) preview.warnings.push_back(message + ".");
 }
 
-void object_unless_running(Preview& preview, const std::string& id, Review& review) {
+void object_unless_running(Preview& preview, const std::string& id) {
   for (const policy::view::Resource& resource : preview.prediction.after.resources) {
     if (resource.id == id && resource.nodes.empty()) say_why_stopped(preview, id);
     if (resource.id != id || resource.should_run()) continue;
-    review.objections.push_back(cat(id, " would stay stopped (see systole explain ", id, ")"));
+    preview.objections.push_back(cat(id, " would stay stopped (see systole explain ", id, ")"));
   }
 }
 
-void object_if_running(const Preview& preview, const std::string& id, Review& review) {
+void object_if_running(Preview& preview, const std::string& id) {
   for (const policy::view::Resource& resource : preview.prediction.after.resources) {
     if (resource.id != id || resource.nodes.empty()) continue;
-    review.objections.push_back(cat(id, " would keep running (see systole explain ", id, ")"));
+    preview.objections.push_back(cat(id, " would keep running (see systole explain ", id, ")"));
   }
 }
 
-void object_if_busy(const Preview& preview, const std::string& node, Review& review) {
-  review.object(prediction::staying_on(preview.prediction.after, node));
+void object_if_busy(Preview& preview, const std::string& node) {
+  preview.object(prediction::staying_on(preview.prediction.after, node));
 }
 
 Result<void> clear_node_value(xml::Element configuration, const std::string& node,
@@ -135,7 +131,7 @@ Result<int> run_resume(cli::Call& call) {
   const auto edit = [](xml::Element configuration, const std::string& node) {
     return clear_node_value(configuration, node, "standby");
   };
-  const auto scrutinize = [](Preview& preview, const std::string& name, Review&) {
+  const auto scrutinize = [](Preview& preview, const std::string& name) {
     for (const policy::view::Node& node : preview.prediction.after.nodes) {
       if (!node.standby || !base::equal_ignoring_case(node.name, name)) continue;
       preview.warnings.push_back(
@@ -161,7 +157,7 @@ Result<int> run_maintenance(cli::Call& call) {
   const auto edit = [on](xml::Element configuration, const std::string& name) {
     return change::set_maintenance(configuration, name, on);
   };
-  const auto scrutinize = [on](Preview& preview, const std::string& name, Review&) {
+  const auto scrutinize = [on](Preview& preview, const std::string& name) {
     const auto stays = [&](const policy::view::Resource& resource) {
       return resource.configured_id == name && resource.maintenance;
     };

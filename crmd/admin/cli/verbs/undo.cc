@@ -62,16 +62,15 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
 }
 
 /// Says whose change it is, and objects if that command has also changed files on the nodes.
-void review_origin(const facts::Source& source, const std::string& version,
-                   change::Preview& preview, change::Review& found) {
+void review_origin(const std::string& version, change::Preview& preview) {
   std::string origin;
-  for (const history::Event& event : read_changes(source).value_or({})) {
+  for (const history::Event& event : read_changes(preview.source).value_or({})) {
     const auto* change = event.as<history::ConfigurationChange>();
     if (change == nullptr || !cat(change->version, ".").starts_with(version + ".")) continue;
     origin = cat(", which ", history::author_of(*change), " made with ", change->client, " on ",
                  text::local_date(event.time), " at ", text::local_clock(event.time));
     if (change->client != "systole cluster") continue;
-    found.objections = {
+    preview.objections = {
         "that change belongs to a change of corosync.conf or sbd, which would stay; use systole "
         "cluster tune or add instead"};
   }
@@ -88,19 +87,19 @@ Result<int> run_undo(cli::Call& call) {
   }
   const auto version = call.arguments().empty() ? last_change(call, source) : call.arguments()[0];
   if (!version) return version.error();
-  const auto review = [&](change::Preview& preview, change::Review& found) {
-    if (version->empty()) {
-      preview.warnings.emplace_back(
-          "The last change was an undo. To go further back, give a version from 'systole history "
-          "changes'.");
-    } else {
-      review_origin(source, *version, preview, found);
-    }
-    services::object_to_emptied_directories(preview, found);
-    change::object_to_unordered_stops(preview, "use systole service remove", found);
-    return change::object_to_outages(preview, source, found);
-  };
-  return application->complete({.request = {.revert = *version}, .review = review});
+  auto plan = application->plan({.revert = *version});
+  if (!plan) return plan.error();
+  if (version->empty()) {
+    plan->warnings.emplace_back(
+        "The last change was an undo. To go further back, give a version from 'systole history "
+        "changes'.");
+  } else {
+    review_origin(*version, *plan);
+  }
+  services::object_to_emptied_directories(*plan);
+  change::object_to_unordered_stops(*plan, "use systole service remove");
+  change::object_to_outages(*plan);
+  return application->complete(*std::move(plan));
 }
 
 }  // namespace

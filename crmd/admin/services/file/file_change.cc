@@ -196,12 +196,17 @@ base::Result<void> compare_with_file(const cli::Call& call, const change::Invoca
 }
 
 /// A revert, a standby and a move are ways out of trouble, and do not wait for the nodes.
-change::Change validated(EditReview& review, const change::ChangeRequest& request) {
-  if (!request.file.empty()) return review.around({request});
-  return {request, [](change::Preview& preview, change::Review& found) {
-            object_to_emptied_directories(preview, found);
-            return base::Result<void>();
-          }};
+base::Result<change::Plan> plan_without_services(cli::Call& call, const facts::Source& source,
+                                                 const change::ChangeRequest& request) {
+  auto plan = change::make_plan(source, request);
+  if (!plan) return plan;
+  if (request.file.empty()) {
+    object_to_emptied_directories(*plan);
+    return plan;
+  }
+  const auto reviewed = EditReview(call, source, Reach::kOnlyValidation).review(*plan);
+  if (!reviewed) return reviewed.error();
+  return plan;
 }
 
 }  // namespace
@@ -214,13 +219,14 @@ std::vector<cli::CommandOption> with_file_options(std::vector<cli::CommandOption
 base::Result<int> plan_change(cli::Call& call, change::Invocation invocation) {
   const auto has_services = load_file(call, invocation.change);
   if (!has_services) return has_services.error();
-  if (!*has_services) {
-    EditReview review(call, invocation.source, Reach::kOnlyValidation);
-    return change::show_plan(call, invocation.source, validated(review, invocation.change));
-  }
+  const auto show = [&](base::Result<change::Plan> plan) {
+    return plan ? base::Result<int>(change::show_plan(call, *plan)) : plan.error();
+  };
+  if (!*has_services)
+    return show(plan_without_services(call, invocation.source, invocation.change));
   ServiceChange work(call, invocation.source);
   const auto compared = compare_with_file(call, invocation, work);
-  return compared ? change::show_plan(call, invocation.source, work.change()) : compared.error();
+  return compared ? show(work.plan()) : compared.error();
 }
 
 base::Result<int> apply_change(cli::Call& call, change::Invocation invocation) {
@@ -228,10 +234,10 @@ base::Result<int> apply_change(cli::Call& call, change::Invocation invocation) {
   const auto has_services = application ? load_file(call, invocation.change) : application.error();
   if (!has_services) return has_services.error();
   if (!*has_services) {
-    EditReview review(call, invocation.source, Reach::kOnlyValidation);
-    return application->complete(validated(review, invocation.change));
+    auto plan = plan_without_services(call, application->source(), invocation.change);
+    return plan ? application->complete(*std::move(plan)) : plan.error();
   }
-  ServiceChange work(call, invocation.source);
+  ServiceChange work(call, application->source());
   const auto compared = compare_with_file(call, invocation, work);
   return compared ? work.apply(*application) : compared.error();
 }

@@ -161,7 +161,7 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
   std::ranges::copy(mirrors::announce_mirror(*setup), std::back_inserter(work.announcements));
   work.must_be_stopped.insert(completion.after.name);
   machines::append(
-      work.data_moves,
+      work.steps[Phase::kDataMove],
       mirrors::mirror_steps(*setup, member.id, (*completion.nodes.cluster())->connector()));
   return {};
 }

@@ -22,10 +22,11 @@ void plan_remount(machines::Machine& node, const Member& mount, Work& work) {
   if (!node.execute(is_mounted)) return;
   const machines::Job again{{"mount", "-t", mount.parameter("fstype"), "-o", options_of(mount),
                              "--", mount.parameter("device"), mount.identity()}};
-  work.restorations.push_back(machines::closing_take_back([&node, is_mounted, again] {
+  machines::Step step = machines::closing_take_back([&node, is_mounted, again] {
     return node.execute(is_mounted) ? base::Result<void>() : node.execute(again);
-  }));
-  work.restorations.back().protects_earlier_steps = true;
+  });
+  step.protects_earlier_steps = true;
+  work.steps[Phase::kRestoration].push_back(std::move(step));
 }
 
 class MountKind final : public Kind {

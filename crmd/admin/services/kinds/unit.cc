@@ -103,7 +103,7 @@ class UnitExamination {
   /// A trigger that one node uses must follow the service to all nodes.
   base::Result<void> plan_steps(machines::Machine& node) {
     for (const auto& [path, content] : drop_ins_) {
-      takeover_.work.preparations.push_back(
+      takeover_.work.steps[Phase::kPreparation].push_back(
           machines::write_step(base::cat("Writing ", path, " on ", node.name(), "."), node, {path},
                                content, {{"systemctl", "daemon-reload"}}));
     }

@@ -47,14 +47,15 @@ void plan_definitions(const EngineTakeover& takeover) {
     work.announcements.push_back(base::cat(survey.node->name(),
                                            " gets the definition of the guest ", guest, " from ",
                                            source->node->name(), "."));
-    work.preparations.push_back(define_guest_step(*source->node, *survey.node, guest));
+    work.steps[Phase::kPreparation].push_back(
+        define_guest_step(*source->node, *survey.node, guest));
   }
   if (takeover.is_managed || !source->has("recorded")) return;
   // This changes the CIB, and the change is planned again only after this list of steps.
-  work.data_moves.push_back(machines::job_step(
+  work.steps[Phase::kDataMove].push_back(machines::job_step(
       base::cat("Removing the definition that an earlier service has left for ", guest, "."),
       *source->node, agent_job(takeover.member, "forget")));
-  work.data_moves.back().take_back = machines::nothing_to_take_back;
+  work.steps[Phase::kDataMove].back().take_back = machines::nothing_to_take_back;
 }
 
 /// Why the guest cannot migrate between these nodes, as a clause; empty if it can.
