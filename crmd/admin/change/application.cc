@@ -265,14 +265,29 @@ Result<bool> Application::conclude(const Preview& preview, const Result<Commit>&
   return verdict_ != Verdict::kTimedOut && verdict_ != Verdict::kDiffers;
 }
 
+Settling Application::await(xml::Element cib, const Scope& scope) {
+  const auto is_unrelated = [&](const Operation& each) {
+    return scope.busy.contains(each.configured_id());
+  };
+  Settling settling =
+      wait_until_settled(source_, cib,
+                         {.timeout = timeout_,
+                          .own = scope.own,
+                          .say = [this](const std::string& sentence) { say("  " + sentence); },
+                          .report =
+                              [&](const Operation& each) {
+                                if (!is_unrelated(each)) say("  " + each.text());
+                              },
+                          .abandons = abandons_});
+  std::erase_if(settling.operations, is_unrelated);
+  return settling;
+}
+
 void Application::follow(const Preview& preview, const Commit& done) {
   say(cat("Waiting for the cluster to settle.",
           call_.wants_text() ? " Ctrl-C ends the wait, but does not undo the change." : ""));
-  const Settling settling = wait_until_settled(
-      source_, done.cib.root(),
-      {.timeout = timeout_,
-       .report = [this](const Operation& operation) { say("  " + operation.text()); },
-       .abandons = abandons_});
+  Scope scope = scope_of(preview);
+  const Settling settling = await(done.cib.root(), scope);
   operations_.insert(operations_.end(), settling.operations.begin(), settling.operations.end());
   if (settling.is_abandoned) {
     verdict_ = Verdict::kDiffers;
@@ -289,11 +304,14 @@ void Application::follow(const Preview& preview, const Commit& done) {
   }
   ResourceIds edited;
   for (const ObjectChange& change : preview.changes) edited.insert(change.id);
-  const std::vector<std::string> differences =
-      find_differences(preview.prediction, *settling.final_state, settling.operations, edited);
+  scope.busy.merge(with_relatives(settling.others, *settling.final_state));
+  const std::vector<std::string> differences = find_differences(
+      preview.prediction, *settling.final_state, settling.operations, edited, scope.busy);
   if (differences.empty()) {
     verdict_ = Verdict::kSettled;
-    say("The cluster has settled as predicted.");
+    say(settling.others.empty() ? "The cluster has settled as predicted."
+                                : "The change has settled as predicted. The cluster still has "
+                                  "other work; see systole status.");
     return;
   }
   say("The cluster has settled, but not as predicted:");

@@ -22,7 +22,7 @@ inline constexpr cli::CommandOption kDryRun{
 inline constexpr cli::CommandOption kNoWait{"no-wait", 0, "",
                                             "Return as soon as the change is committed"};
 inline constexpr cli::CommandOption kTimeout{
-    "timeout", 'T', "DURATION", "How long to wait for the cluster to settle\n(default: 30min)"};
+    "timeout", 'T', "DURATION", "How long to wait for the actions of the change\n(default: 30min)"};
 
 /// `own` and the options of `systole apply` that do not describe the change.
 std::vector<cli::CommandOption> with_apply_options(std::vector<cli::CommandOption> own);
@@ -64,6 +64,9 @@ class Application {
   /// run() or commit(), and then finish().
   base::Result<int> complete(Plan plan, machines::Runner* runner = nullptr);
   base::Result<int> complete(const ChangeRequest& request);
+
+  /// Waits for the actions of `scope.own`, and prints them. `cib` is the state before them.
+  Settling await(xml::Element cib, const Scope& scope);
 
   /// Prints a line, if the output is text, and writes it to --progress-fd.
   void say(std::string_view text);

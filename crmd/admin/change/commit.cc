@@ -74,7 +74,10 @@ Result<void> check_actions(xml::Element cib, xml::Element configuration, const P
   ResourceIds ignored = fence_devices_in(prediction->before);
   ignored.merge(retried_in(preview.prediction));
   ignored.merge(retried_in(*prediction));
-  const auto shown = own_actions(preview.prediction, crmd::prediction::predict(*earlier), ignored);
+  crmd::prediction::Prediction whole;
+  whole.steps = preview.prediction.steps;
+  whole.steps.insert(whole.steps.end(), preview.background.begin(), preview.background.end());
+  const auto shown = own_actions(whole, crmd::prediction::predict(*earlier), ignored);
   const auto now = own_actions(*prediction, crmd::prediction::predict(*present), ignored);
   if (now == shown) return {};
   return {Errc::kOldData,

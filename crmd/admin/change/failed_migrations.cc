@@ -91,7 +91,8 @@ base::Result<std::vector<std::string>> abandon_failed_migrations(const Applicati
       const auto probed =
           run_crm_resource({"--refresh", "--force", "--resource", each.guest, "--node", node});
       if (!probed) return probed.error();
-      wait_until_settled(source, done->cib.root(), {.timeout = application.timeout()});
+      wait_until_settled(source, done->cib.root(),
+                         {application.timeout(), ResourceIds{each.guest}});
     }
     guests.push_back(each.guest);
   }

@@ -163,12 +163,12 @@ std::vector<Operation> OperationLog::update(xml::Element cib) {
 
 void OperationLog::read(xml::Element entry, std::string_view resource, std::string_view node) {
   const std::string key(entry.attribute_or("transition-key", ""));
+  const std::string_view name = entry.attribute_or("operation", "");
   if (entry.attribute("op-status") == "-1") {
-    pending_.insert(key);
+    pending_[key] = {std::string(resource), std::string(node), std::string(name)};
     return;
   }
   const bool failed = has_failed(entry);
-  const std::string_view name = entry.attribute_or("operation", "");
   if (name == "monitor" && !failed) return;
   // A failure is recorded twice, as the last operation and as the last failure.
   if (!seen_.insert(cat(node, " ", resource, " ", key, " ", entry.attribute_or("call-id", "")))
@@ -183,10 +183,11 @@ void OperationLog::read(xml::Element entry, std::string_view resource, std::stri
 std::vector<std::string> find_differences(const prediction::Prediction& prediction,
                                           const view::View& actual,
                                           const std::vector<Operation>& operations,
-                                          const ResourceIds& edited) {
+                                          const ResourceIds& edited, const ResourceIds& unrelated) {
   std::set<std::string_view> planned;
   for (const prediction::Step& step : prediction.steps) planned.insert(step.configured_id);
-  const std::set<std::string_view> ignored = retried_resources(prediction, actual, edited);
+  std::set<std::string_view> ignored = retried_resources(prediction, actual, edited);
+  ignored.insert(unrelated.begin(), unrelated.end());
   // A fence device goes to the node with the fewest resources, and works from any.
   const ResourceIds devices = fence_devices_in(prediction.after);
   std::set<std::string_view> touched;
@@ -211,7 +212,7 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
   // Every other step shows in the final placement.
   for (const prediction::Step& step : prediction.steps) {
     if (step.action.kind == view::ActionKind::kRestart && !step.action.blocked && !was_adopted &&
-        !touched.contains(step.configured_id)) {
+        !unrelated.contains(step.configured_id) && !touched.contains(step.configured_id)) {
       differences.push_back(cat(step.configured_id, " was not restarted on ", step.action.node));
     }
   }

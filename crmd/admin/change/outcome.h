@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -19,6 +20,7 @@ struct Operation {
   std::string exit_reason{};
   bool began_before_commit = false;
 
+  std::string configured_id() const { return resource.substr(0, resource.find(':')); }
   /// "start of web on node1 failed: no such file"
   std::string text() const;
 };
@@ -34,24 +36,25 @@ class OperationLog {
   std::vector<Operation> update(xml::Element cib);
 
   const std::vector<Operation>& all() const { return operations_; }
-  /// Whether an operation was in flight in the last state.
-  bool has_pending() const { return !pending_.empty(); }
+  /// The operations that were in flight in the last state, by their transition keys.
+  const std::map<std::string, Operation>& pending() const { return pending_; }
 
  private:
   void read(xml::Element entry, std::string_view resource, std::string_view node);
 
   std::set<std::string> seen_;
-  std::set<std::string> pending_;            ///< transition keys
-  std::set<std::string> pending_at_commit_;  ///< transition keys
+  std::map<std::string, Operation> pending_;
+  std::map<std::string, Operation> pending_at_commit_;
   std::vector<Operation> operations_;
 };
 
 /// Sentences that say how the settled cluster `actual`, and the way there, differ from
 /// `prediction`. Empty if the prediction was true. `edited` has the objects that the change
-/// touches.
+/// touches. The `unrelated` resources are not compared.
 std::vector<std::string> find_differences(const prediction::Prediction& prediction,
                                           const policy::view::View& actual,
                                           const std::vector<Operation>& operations,
-                                          const ResourceIds& edited = {});
+                                          const ResourceIds& edited = {},
+                                          const ResourceIds& unrelated = {});
 
 }  // namespace systole::crmd::change

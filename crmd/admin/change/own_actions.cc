@@ -25,13 +25,48 @@ ResourceIds fence_devices_in(const policy::view::View& view) {
   return ids;
 }
 
-void drop_attempts(prediction::Prediction& changed, const prediction::Prediction& unchanged) {
-  const ResourceIds retried = retried_in(changed);
-  std::erase_if(changed.steps, [&](const prediction::Step& step) {
-    return (retried.contains(step.configured_id) ||
-            step.action.kind == policy::view::ActionKind::kStart) &&
-           std::ranges::count(unchanged.steps, step) > 0;
+ResourceIds with_relatives(ResourceIds ids, const policy::view::View& view) {
+  using policy::view::Resource;
+  // Members follow their parent.
+  for (auto top = view.resources.begin(); top != view.resources.end();) {
+    const std::ranges::subrange family(
+        top, std::find_if(top + 1, view.resources.end(),
+                          [](const Resource& each) { return !each.parent; }));
+    top = family.end();
+    if (std::ranges::none_of(
+            family, [&](const Resource& each) { return ids.contains(each.configured_id); }))
+      continue;
+    for (const Resource& each : family) ids.insert(each.configured_id);
+  }
+  return ids;
+}
+
+bool happens_anyway(const prediction::Step& step, const prediction::Prediction& unchanged) {
+  using enum policy::view::ActionKind;
+  const policy::view::PlannedAction& action = step.action;
+  const bool has_any_node =
+      (action.kind == kStart || action.kind == kRecover) && action.resource == step.configured_id;
+  return std::ranges::any_of(unchanged.steps, [&](const prediction::Step& other) {
+    return other == step ||
+           (has_any_node && other.action.kind == action.kind &&
+            other.action.resource == action.resource && other.action.blocked == action.blocked);
   });
+}
+
+std::vector<prediction::Step> take_background(prediction::Prediction& changed,
+                                              const prediction::Prediction& unchanged,
+                                              const ResourceIds& edited) {
+  const ResourceIds retried = retried_in(changed);
+  const auto rest = std::ranges::stable_partition(changed.steps, [&](const prediction::Step& step) {
+    const bool is_attempt =
+        retried.contains(step.configured_id) ||
+        (!retried.empty() && step.action.kind == policy::view::ActionKind::kStart);
+    const bool is_unrelated = step.action.resource && !edited.contains(step.configured_id);
+    return !(is_attempt || is_unrelated) || !happens_anyway(step, unchanged);
+  });
+  std::vector<prediction::Step> background(rest.begin(), rest.end());
+  changed.steps.erase(rest.begin(), rest.end());
+  return background;
 }
 
 std::vector<std::string> action_list(const prediction::Prediction& prediction,

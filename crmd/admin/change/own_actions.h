@@ -17,8 +17,18 @@ ResourceIds retried_in(const prediction::Prediction& prediction);
 
 ResourceIds fence_devices_in(const policy::view::View& view);
 
-/// Removes from `changed` the attempts, and the starts behind them, that `unchanged` has too.
-void drop_attempts(prediction::Prediction& changed, const prediction::Prediction& unchanged);
+/// `ids` and all resources that are in one top-level resource with any of them.
+ResourceIds with_relatives(ResourceIds ids, const policy::view::View& view);
+
+/// Whether `unchanged` has the step too. The node of a start or recovery does not count, because
+/// any change of the load can alter it.
+bool happens_anyway(const prediction::Step& step, const prediction::Prediction& unchanged);
+
+/// Removes and returns the steps of `changed` that happen anyway, unless they concern an
+/// `edited` resource and are more than an attempt, or a start behind one.
+std::vector<prediction::Step> take_background(prediction::Prediction& changed,
+                                              const prediction::Prediction& unchanged,
+                                              const ResourceIds& edited);
 
 /// The predicted actions as sorted sentences, without reasons and instance numbers. Two predictions
 /// with equal lists do the same.

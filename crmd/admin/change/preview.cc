@@ -6,6 +6,7 @@
 #include <set>
 
 #include "crmd/admin/change/agent_verdicts.h"
+#include "crmd/admin/change/outcome.h"
 #include "crmd/admin/change/pitfalls.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -116,6 +117,12 @@ void add_downtimes(Preview& preview, const model::Snapshot& snapshot, const fact
       estimate_downtimes(preview.prediction.steps, policy::plan(snapshot).graph, durations);
 }
 
+/// A second prediction takes time, and a quiet cluster needs none.
+bool may_have_background(const Preview& preview) {
+  return !preview.prediction.before.failures.empty() || !retried_in(preview.prediction).empty() ||
+         (preview.source.is_cluster() && !OperationLog(preview.cib.root()).pending().empty());
+}
+
 Result<void> add_prediction(Preview& preview, const facts::Source& source) {
   const cib_model::ReadOptions options = source.read_options();
   const xml::Element cib = preview.cib.root();
@@ -127,9 +134,10 @@ Result<void> add_prediction(Preview& preview, const facts::Source& source) {
   replaced.reset();
   preview.read_options = options;
   preview.prediction = prediction::predict(*changed);
-  if (!preview.changes.empty() && !retried_in(preview.prediction).empty()) {
+  if (!preview.changes.empty() && may_have_background(preview)) {
     if (const auto unchanged = cib_model::read_snapshot(cib, options))
-      drop_attempts(preview.prediction, prediction::predict(*unchanged));
+      preview.background = take_background(preview.prediction, prediction::predict(*unchanged),
+                                           edited_resources(preview));
   }
   preview.downtimes.resize(preview.prediction.steps.size());
   if (preview.interrupts() && source.has_history()) add_downtimes(preview, *changed, source);
@@ -208,6 +216,23 @@ Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element confi
   const auto snapshot = cib_model::read_snapshot(cib, options);
   if (!snapshot) return snapshot.error();
   return prediction::predict(*snapshot);
+}
+
+ResourceIds edited_resources(const Preview& preview) {
+  const policy::view::View& view = preview.prediction.before;
+  ResourceIds ids;
+  for (const ObjectChange& change : preview.changes) {
+    // A cleanup names its objects like "web:0 on node1".
+    if (!change.id.empty()) ids.insert(change.id.substr(0, change.id.find_first_of(": ")));
+    for (const SettingChange& setting : change.settings) {
+      if (setting.name == "rsc") ids.insert(setting.after.value_or(setting.before.value_or("")));
+    }
+    if (change.type != "node") continue;
+    for (const policy::view::Resource& each : view.resources) {
+      if (std::ranges::count(each.nodes, change.id) > 0) ids.insert(each.configured_id);
+    }
+  }
+  return with_relatives(std::move(ids), view);
 }
 
 xml::Document changed_cib(const Preview& preview) {

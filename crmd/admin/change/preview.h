@@ -20,6 +20,8 @@ struct Preview {
   xml::Document configuration;  ///< after the change
   std::vector<ObjectChange> changes{};
   prediction::Prediction prediction{};
+  /// The steps that were taken out of the prediction, because the cluster takes them anyway.
+  std::vector<prediction::Step> background{};
   /// One for each step of the prediction.
   std::vector<std::optional<Downtime>> downtimes{};
   Warnings warnings{};
@@ -56,6 +58,9 @@ base::Result<Preview> make_preview(const Invocation& invocation);
 /// What the cluster in `cib` would do with another configuration. `cib` is as before afterwards.
 base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element configuration,
                                                   const cib_model::ReadOptions& options);
+
+/// The objects that the change touches, the resources that they name or host, and their relatives.
+ResourceIds edited_resources(const Preview& preview);
 
 /// A copy of the CIB with the new configuration.
 xml::Document changed_cib(const Preview& preview);

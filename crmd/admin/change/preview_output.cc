@@ -58,6 +58,14 @@ Warnings all_warnings(const Preview& preview) {
   Warnings warnings = preview.warnings;
   const prediction::Prediction& prediction = preview.prediction;
   warnings.insert(warnings.end(), prediction.caveats.begin(), prediction.caveats.end());
+  ResourceIds others;
+  for (const Step& step : preview.background) {
+    if (!step.action.blocked) others.insert(step.configured_id);
+  }
+  if (!others.empty()) {
+    warnings.push_back(cat("Apart from this change, the cluster has work to do for ",
+                           base::join({others.begin(), others.end()}, ", "), "."));
+  }
   if (!prediction.settled) {
     warnings.push_back(cat("The cluster would still be busy after ", prediction.transitions,
                            " transitions; the prediction ends there."));

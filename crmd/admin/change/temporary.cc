@@ -67,7 +67,8 @@ bool remove_constraint(facts::Source source, const std::string& resource,
   char dismissal = 0;
   if (::read(STDIN_FILENO, &dismissal, 1) == 1) ::_exit(0);
   const facts::Source& source = application.source();
-  wait_until_settled(source, application.shown().cib.root(), {.timeout = application.timeout()});
+  wait_until_settled(source, application.shown().cib.root(),
+                     {application.timeout(), scope_of(application.shown()).own});
   static_cast<void>(abandon_failed_migrations(application, resource));
   for (int attempt = 0; attempt < kRemovalAttempts; ++attempt) {
     if (remove_constraint(source, resource, client)) ::_exit(0);

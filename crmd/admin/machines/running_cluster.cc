@@ -333,7 +333,8 @@ Steps RunningCluster::restart(Machine& node, Steps preparation) {
   steps.push_back({.description = cat("Starting the cluster on ", node.name(), "."),
                    .run = join,
                    .take_back = leave});
-  steps.push_back(job_step("", node, {{"crm_resource", "--wait"}, "", kServicesTimeout}));
+  steps.push_back(job_step("Waiting until all services have settled.", node,
+                           {{"crm_resource", "--wait"}, "", kServicesTimeout}));
   return steps;
 }
 

@@ -34,14 +34,10 @@ bool is_online(const facts::Source& source, const std::string& node) {
 
 using Operations = std::vector<change::Operation>;
 
-bool concerns(const change::Operation& operation, const Member& member) {
-  return operation.resource.substr(0, operation.resource.find(':')) == member.id;
-}
-
 /// The last failed operation of a member, or null.
 const change::Operation* last_failure(const Operations& all, const Member& member) {
   const auto found = std::find_if(all.rbegin(), all.rend(), [&](const change::Operation& each) {
-    return each.failed && concerns(each, member);
+    return each.failed && each.configured_id() == member.id;
   });
   return found == all.rend() ? nullptr : &*found;
 }
@@ -50,7 +46,7 @@ const change::Operation* last_failure(const Operations& all, const Member& membe
 bool has_start_failed(const Service& service, const Operations& operations) {
   int failures = 0;
   for (const change::Operation& each : operations) {
-    const auto is_own = [&](const Member& member) { return concerns(each, member); };
+    const auto is_own = [&](const Member& member) { return each.configured_id() == member.id; };
     if (each.failed && std::ranges::any_of(service.members, is_own))
       failures += each.name == "start" ? 2 : 1;
   }
@@ -60,7 +56,9 @@ bool has_start_failed(const Service& service, const Operations& operations) {
 /// Whether the cluster has got past the mounts, so that a program may have written to them.
 bool may_have_written(const Service& service, const Operations& operations) {
   return std::ranges::any_of(service.members, [&](const Member& member) {
-    const auto is_own = [&](const change::Operation& each) { return concerns(each, member); };
+    const auto is_own = [&](const change::Operation& each) {
+      return each.configured_id() == member.id;
+    };
     return !member.is_companion && !member.traits().is_mount_agent() &&
            std::ranges::any_of(operations, is_own);
   });

@@ -7,6 +7,7 @@ import re
 import select
 import subprocess
 import time
+import unittest
 import xml.etree.ElementTree as ET
 
 from tests.harness import lab as labs
@@ -337,6 +338,57 @@ class PlanAndApply(PlanTest):
         self.file("", "held-slow")
         report = self.apply("--timeout", "300ms", self.file(whole(service("slow"), location("slow", "node1", 100))), status=5)
         self.assertEqual((report["result"], report["changed"]), ("timeout", True))
+
+    def hold_a_start(self):
+        """The cluster stays busy with a start on node3, until the test removes the file that this returns."""
+        self.file("", "held-slow", self.lab.nodes[2])
+        slow = service("slow").replace("<operations>", '<operations><op id="slow-start" name="start" interval="0" timeout="1h"/>')
+        self.load(configuration(service("web", port=80) + slow + service("later"),
+                                location("web", "node1", 100) + location("slow", "node3", "INFINITY")
+                                + '<rsc_order id="order" first="slow" then="later"/>'))
+        pending = "//lrm_resource[@id='slow']/*[@operation='start'][@op-status='-1']"
+        labs.wait_until(lambda: self.node.run("cibadmin", "--query", "--xpath", pending, check=False).returncode == 0,
+                        SETTLE_SECONDS, "the start has begun")
+        return self.lab.nodes[2].directory / "srv/held-slow"
+
+    def expect_settled(self, line):
+        """Runs a command that has an effect, and must not wait for the held start or tell of it."""
+        report = json.loads(self.systole(0, *line.split(), "--yes", "--allow-interruption", "--timeout=20s",
+                                         "--output-as=json").stdout)
+        self.assertEqual(report["result"], "settled", line)
+        self.assertNotIn("later", [each["resource"] for each in report["plan"]["actions"]], line)
+
+    def test_a_command_waits_only_for_its_own_actions_and_names_them(self):
+        """The stop of web is complete while another start lasts. A command for that start waits for it."""
+        held = self.hold_a_start()
+        self.expect_settled("stop web")
+        self.assertEqual(self.active(), [])
+        with subprocess.Popen(self.node.command("systole", "start", "later", "--yes"), stdout=subprocess.PIPE, text=True) as call:
+            try:
+                self.assertRegex(next(line for line in call.stdout if "Waiting for" in line), "Start later .*waits for .*slow")
+            finally:
+                held.unlink()
+            self.assertIn("start of later", call.stdout.read())
+        self.assertEqual(call.returncode, 0)
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_no_command_waits_for_the_start_of_another_service(self):
+        """Each has done its own work when it returns."""
+        self.hold_a_start()
+        self.node.run("crm_attribute --type rsc_defaults --name resource-stickiness --update 1000")
+        for line, nodes in (("move web node2", ["node2"]), ("restart web", ["node2"]), ("drain node2", ["node1"]),
+                            ("resume node2", ["node1"]), ("set web port=81", ["node1"]), ("maintenance on web", ["node1"]),
+                            ("maintenance off web", ["node1"]), ("stop web", []), ("undo", ["node1"]),
+                            ("service add app --agent ocf:systole:Logged --force", ["node1"]),
+                            ("service change app --agent ocf:heartbeat:Dummy --force", ["node1"]),
+                            ("service remove app", ["node1"]), ("apply --move web node2", ["node2"])):
+            self.expect_settled(line)
+            self.assertEqual([entry[1] for entry in self.active() if entry[0] == "web"], nodes, line)
+        self.node.run("crm_resource --fail --resource web --node node2")
+        labs.wait_until(lambda: "failures web" in self.node.run("systole cleanup web -n", check=False).stdout, SETTLE_SECONDS,
+                        "the failure is recorded")
+        self.expect_settled("cleanup web")
+        self.assertNotIn("rsc_location id=\"systole-temporary", self.current())
 
     def revert(self, report, status=0):
         """Reverts the change of a report as soon as the history has it."""

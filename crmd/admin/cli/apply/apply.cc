@@ -9,7 +9,7 @@ constexpr std::string_view kApplyHelp =
     "Shows the same plan as 'systole plan' and asks. The change is committed in one step, and "
     "only\n"
     "if the configuration and the predicted actions are still those shown. The command then waits\n"
-    "until the cluster settles, and reports what differed from the prediction.\n"
+    "for the actions of the change, and reports what differed from the prediction.\n"
     "\n"
     "Examples:\n"
     "  Review a new configuration and apply it:\n"

@@ -119,7 +119,10 @@ Result<void> Rehearsal::change(const Edit& edit, const std::string& title) {
   const Clock::time_point start = Clock::now();
   base::Milliseconds took{};
   const change::Settling settling = change::wait_until_settled(
-      source_, done.cib.root(), {timeout_, [&](const change::Operation&) { took = since(start); }});
+      source_, done.cib.root(),
+      {.timeout = timeout_, .say = say_, .report = [&](const change::Operation&) {
+         took = since(start);
+       }});
   if (!settling.final_state) return {Errc::kTimeout, "the cluster did not settle in time"};
   const auto failure = std::ranges::find_if(settling.operations, &change::Operation::failed);
   if (failure != settling.operations.end()) return {Errc::kUnsafe, "the " + failure->text()};

@@ -48,10 +48,8 @@ base::Result<int> finish_if_running(const cli::Call& call, change::Application& 
   const auto runs = [&](const std::string& id) { return is_serving(view, id); };
   if (verdict == kUnchanged && !std::ranges::all_of(ids, runs)) {
     // The cluster may be starting them already.
-    change::Settling settling = change::wait_until_settled(
-        source, cib->document.root(),
-        {.timeout = application.timeout(),
-         .report = [&](const change::Operation& each) { application.say("  " + each.text()); }});
+    change::Settling settling = application.await(
+        cib->document.root(), {change::with_relatives({ids.begin(), ids.end()}, view), {}});
     if (settling.final_state) view = *std::move(settling.final_state);
   }
   for (const std::string& id : ids) {
