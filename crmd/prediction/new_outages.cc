@@ -29,13 +29,15 @@ bool is_failed_and_left_alone(const Prediction& outcome, const std::string& id) 
 
 }  // namespace
 
-std::vector<std::string> new_outages(const Prediction& outcome, const model::Snapshot& unchanged) {
+std::vector<std::string> new_outages(const Prediction& outcome, const model::Snapshot& unchanged,
+                                     const std::vector<std::string>& accepted) {
   std::vector<std::string> clauses;
   const std::vector<Outage> outages = service_outages(outcome);
   if (outages.empty()) return clauses;
   const std::vector<Outage> known = service_outages(predict(unchanged));
   for (const Outage& outage : outages) {
     if (std::ranges::count(known, outage.resource, &Outage::resource) > 0 ||
+        std::ranges::count(accepted, outage.resource) > 0 ||
         is_failed_and_left_alone(outcome, outage.resource))
       continue;
     clauses.push_back(base::cat(outage.resource, " could run nowhere (", outage.reason, ")"));

@@ -18,6 +18,8 @@ using policy::NodeId;
 using policy::Plan;
 using policy::RscId;
 
+constexpr std::string_view kStoppedOnPurpose = ", which is stopped on purpose";
+
 std::string intended_reason(view::StopReason reason) {
   switch (reason) {
     case view::StopReason::kDisabled:
@@ -119,6 +121,8 @@ class Diagnosis {
 
   Finding blocked_start(RscId rsc) const {
     if (!fencing_.empty()) return {OutageCause::kFencing, fencing_};
+    if (const auto stopped = stopped_dependency(plan_, rsc))
+      return {OutageCause::kDependency, base::cat("it needs ", *stopped, kStoppedOnPurpose)};
     for (const policy::ActionId id : plan_.actions->actions_of(rsc)) {
       const policy::Action& action = plan_.actions->action(id);
       if (action.runnable || action.reason.empty()) continue;
@@ -183,6 +187,10 @@ bool has_own_outage(const view::View& view, view::ResourceIndex index) {
     return resource.kind != model::ResourceKind::kGroup;
   }
   return resource.anonymous || (resource.instances && resource.instances->promoted_expected > 0);
+}
+
+bool follows_intended_stop(const Outage& outage) {
+  return outage.reason.ends_with(kStoppedOnPurpose);
 }
 
 std::vector<Outage> find_outages(const Plan& plan, const view::View& view,

@@ -60,6 +60,29 @@ std::string event_words(std::string_view text, bool possible) {
   return base::cat("it depends on ", text == "stonith" ? "fencing" : text);
 }
 
+bool has_stopped_role(const Plan& plan, RscId rsc) {
+  return policy::parse_role(plan.status->resource(rsc).meta.value_or("target-role", "")) ==
+         policy::Role::kStopped;
+}
+
+bool has_stopped_part(const Plan& plan, RscId rsc) {
+  return has_stopped_role(plan, rsc) ||
+         std::ranges::any_of(plan.status->resource(rsc).children,
+                             [&](RscId each) { return has_stopped_part(plan, each); });
+}
+
+/// The resource in "unrunnable db start" or "colocation with db" that keeps `rsc` from starting.
+std::optional<RscId> blocker_of(const Plan& plan, RscId rsc) {
+  for (const policy::ActionId id : plan.actions->actions_of(rsc)) {
+    const policy::Action& action = plan.actions->action(id);
+    const std::vector<std::string_view> words = base::split(action.reason, " ");
+    if (action.runnable || words.size() != 3) continue;
+    const auto other = policy::find_resource(*plan.status, words[words[0] == "colocation" ? 2 : 1]);
+    if (other && other != rsc) return other;
+  }
+  return std::nullopt;
+}
+
 std::string colocation_clause(const Plan& plan, const policy::ScoreEntry& entry) {
   const std::string_view name = plan.status->resource(*entry.why.other).id;
   const auto place = plan.placement->resource(*entry.why.other).node;
@@ -93,10 +116,8 @@ std::string ban_clause(const Plan& plan, RscId rsc, const policy::ScoreEntry& en
     case ScoreCause::kShutdownLock:
       return "it is locked to a node that was shut down";
     case ScoreCause::kTargetRole:
-      return policy::parse_role(plan.status->resource(rsc).meta.value_or("target-role", "")) ==
-                     policy::Role::kStopped
-                 ? "its target-role is Stopped"
-                 : "it failed, and its on-fail setting keeps it stopped";
+      return has_stopped_role(plan, rsc) ? "its target-role is Stopped"
+                                         : "it failed, and its on-fail setting keeps it stopped";
     case ScoreCause::kColocation:
       return entry.why.other ? colocation_clause(plan, entry) : "a colocation excludes it";
     case ScoreCause::kDependent:
@@ -198,6 +219,17 @@ std::string planner_reason(std::string_view reason) {
   return std::string(reason);
 }
 
+std::optional<std::string> stopped_dependency(const Plan& plan, RscId rsc) {
+  // The reasons can form a loop.
+  constexpr int kLongestChain = 100;
+  std::optional<RscId> other = blocker_of(plan, rsc);
+  for (int length = 0; other && length < kLongestChain;
+       ++length, other = blocker_of(plan, *other)) {
+    if (has_stopped_part(plan, *other)) return std::string(plan.status->resource(*other).id);
+  }
+  return std::nullopt;
+}
+
 std::optional<std::string> unavailability(const Plan& plan, NodeId node) {
   using policy::explain::NodeState;
   const std::string_view name = plan.status->node(node).name;
@@ -254,6 +286,9 @@ std::string step_reason(const Plan& plan, const policy::view::PlannedAction& act
       return *why;
     }
   }
+  if (const auto stopped =
+          rsc && action.kind == ActionKind::kStop ? stopped_dependency(plan, *rsc) : std::nullopt)
+    return base::cat("it needs ", *stopped, ", which stops");
   if (rsc && action.kind == ActionKind::kRestart && has_new_agent(plan, *rsc, action.node)) {
     return "its agent changed";
   }

@@ -13,6 +13,10 @@ namespace systole::crmd::prediction {
 /// Puts the planner's reason of an action into words: "db cannot start" for "unrunnable db start".
 std::string planner_reason(std::string_view reason);
 
+/// The resource with the target-role Stopped that blocks the start of `rsc`, directly or through
+/// others.
+std::optional<std::string> stopped_dependency(const policy::Plan& plan, policy::RscId rsc);
+
 /// Why `node` cannot take any resource: "node1 is in standby". Nothing if it can.
 std::optional<std::string> unavailability(const policy::Plan& plan, policy::NodeId node);
 

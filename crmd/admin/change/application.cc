@@ -2,14 +2,16 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
-#include <set>
 #include <utility>
 
 #include "crmd/admin/change/preview_output.h"
 #include "crmd/admin/change/working_directory.h"
+#include "crmd/facts/fence_routes.h"
 #include "crmd/prediction/new_outages.h"
+#include "crmd/prediction/outages.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/json.h"
@@ -69,6 +71,38 @@ Result<void> run_plainly(const machines::Steps& steps) {
     if (auto done = step.run(); !done) return done;
   }
   return {};
+}
+
+ResourceIds interrupted_in(const Preview& preview) {
+  ResourceIds ids;
+  for (const prediction::Step& step : preview.prediction.steps) {
+    if (step.interrupts) ids.insert(step.configured_id);
+  }
+  return ids;
+}
+
+void object_to_lost_fencing(Preview& preview) {
+  ResourceIds edited = edited_resources(preview);
+  const policy::view::View& view = preview.prediction.before;
+  // A device also stops with the defaults of all resources.
+  for (const std::string& id : left_stopped(preview)) edited.insert(id);
+  if (!view.cluster.fencing_enabled ||
+      std::ranges::none_of(fence_devices_in(view),
+                           [&](const std::string& id) { return edited.contains(id); }))
+    return;
+  std::vector<std::string> nodes;
+  for (const policy::view::Node& node : view.nodes) {
+    if (node.kind == policy::NodeKind::kCluster) nodes.push_back(node.name);
+  }
+  const auto sbd = preview.source.sbd().value_or({}).value;
+  const auto situation = facts::single_failure(preview.source.corosync().value_or({}).value);
+  const xml::Document changed = changed_cib(preview);
+  const facts::FenceRoutes before(preview.cib.root(), nodes, sbd);
+  const facts::FenceRoutes after(changed.root(), nodes, sbd);
+  for (const policy::view::Node& node : view.nodes) {
+    if (!before.routes(node.name, situation).empty() && after.routes(node.name, situation).empty())
+      preview.objections.push_back(node.name + " could no longer be fenced");
+  }
 }
 
 int exit_code_of_plan(const Preview& preview) {
@@ -373,22 +407,29 @@ int show_plan(cli::Call& call, Preview& preview) {
   return exit_code_of_plan(preview);
 }
 
-void object_to_outages(const prediction::Prediction& outcome, Preview& preview) {
+void object_to_outages(const prediction::Prediction& outcome, Preview& preview,
+                       const std::vector<std::string>& accepted) {
   if (outcome.outages.empty()) return;
   // A configuration that cannot be read runs nothing, so no outage is new.
   if (const auto unchanged = cib_model::read_snapshot(preview.cib.root(), preview.read_options))
-    preview.object(prediction::new_outages(outcome, *unchanged));
+    preview.object(prediction::new_outages(outcome, *unchanged, accepted));
 }
 
 void object_to_outages(Preview& preview) {
-  object_to_outages(preview.prediction, preview);
+  const ResourceIds stopping = with_relatives(interrupted_in(preview), preview.prediction.before);
+  std::vector<std::string> followers;
+  bool is_stop = false;
+  for (const prediction::Outage& outage : preview.prediction.outages) {
+    if (!stopping.contains(outage.resource)) continue;
+    is_stop = is_stop || outage.cause == prediction::OutageCause::kIntended;
+    if (follows_intended_stop(outage)) followers.push_back(outage.resource);
+  }
+  object_to_outages(preview.prediction, preview, is_stop ? followers : std::vector<std::string>());
+  if (!preview.is_temporary) object_to_lost_fencing(preview);
 }
 
 void object_to_unordered_stops(Preview& preview, std::string_view remedy) {
-  std::set<std::string> stopping;
-  for (const prediction::Step& step : preview.prediction.steps) {
-    if (step.interrupts) stopping.insert(step.configured_id);
-  }
+  const ResourceIds stopping = interrupted_in(preview);
   std::vector<std::string> deleted;
   for (const ObjectChange& change : preview.changes) {
     const bool is_deleted = change.kind == ObjectChange::Kind::kRemoved;

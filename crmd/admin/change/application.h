@@ -119,8 +119,10 @@ base::Result<void> confirm(std::string_view question);
 int show_plan(cli::Call& call, Preview& preview);
 
 /// Adds an objection for each service that is down in `outcome` only because of the change.
-void object_to_outages(const prediction::Prediction& outcome, Preview& preview);
-/// The same for the preview's own prediction.
+void object_to_outages(const prediction::Prediction& outcome, Preview& preview,
+                       const std::vector<std::string>& accepted = {});
+/// The same for the preview's own prediction, which shows the user what stops with a resource. It
+/// also objects if a node could no longer be fenced.
 void object_to_outages(Preview& preview);
 
 /// Objects to deleting resources that run, if they would stop together with others. Their orders

@@ -93,6 +93,23 @@ void warn_of_postponed_effects(const Preview& preview, Warnings& warnings) {
   }
 }
 
+/// The cluster does nothing when such a switch turns, so the plan would not show the direction.
+void tell_reverted_switches(const Preview& preview, Warnings& warnings) {
+  for (const ObjectChange& change : preview.changes) {
+    for (const SettingChange& setting : change.settings) {
+      const std::string name = setting.name.substr(0, setting.name.find(" (in "));
+      const bool is_cluster = name == "maintenance-mode";
+      if (!is_cluster && name != "meta maintenance" && name != "attribute maintenance" &&
+          name != "attribute standby")
+        continue;
+      const bool is_on = base::parse_bool(setting.after.value_or("")).value_or(false);
+      warnings.push_back(cat("This turns ", name.ends_with("standby") ? "standby" : "maintenance",
+                             is_on ? " on" : " off", " again for ",
+                             is_cluster ? "the cluster" : change.id, "."));
+    }
+  }
+}
+
 void warn_of_missed_aims(const view::View& after, const ChangeRequest& change, Warnings& warnings) {
   for (const auto& move : change.moves) {
     const auto has_arrived = [&](const view::Resource& resource) {
@@ -118,6 +135,7 @@ void warn_of_missed_aims(const view::View& after, const ChangeRequest& change, W
 
 Warnings find_pitfalls(const Preview& preview, const ChangeRequest& change) {
   Warnings warnings;
+  if (!change.revert.empty()) tell_reverted_switches(preview, warnings);
   warn_of_missing_agents(preview, warnings);
   warn_of_unknown_nodes(preview, warnings);
   warn_of_postponed_effects(preview, warnings);

@@ -235,6 +235,20 @@ ResourceIds edited_resources(const Preview& preview) {
   return with_relatives(std::move(ids), view);
 }
 
+std::vector<std::string> left_stopped(const Preview& preview) {
+  ResourceIds active;
+  for (const policy::view::Resource& each : preview.prediction.before.resources) {
+    if (!each.nodes.empty()) active.insert(each.id);
+  }
+  std::vector<std::string> ids;
+  const std::vector<policy::view::Resource>& after = preview.prediction.after.resources;
+  for (const policy::view::Resource& each : after) {
+    if (!each.nodes.empty() || each.instance || !active.contains(each.id)) continue;
+    if (!each.parent || !after[*each.parent].nodes.empty()) ids.push_back(each.id);
+  }
+  return ids;
+}
+
 xml::Document changed_cib(const Preview& preview) {
   const ReplacedConfiguration replaced(preview.cib.root(), preview.configuration.root());
   return preview.cib.clone();

@@ -62,6 +62,9 @@ base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element
 /// The objects that the change touches, the resources that they name or host, and their relatives.
 ResourceIds edited_resources(const Preview& preview);
 
+/// The outermost resources that run now, and that the change leaves stopped.
+std::vector<std::string> left_stopped(const Preview& preview);
+
 /// A copy of the CIB with the new configuration.
 xml::Document changed_cib(const Preview& preview);
 

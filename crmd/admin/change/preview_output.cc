@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/change/placement.h"
+#include "crmd/prediction/outages.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
 #include "policy/render/view_messages.h"
@@ -54,10 +55,22 @@ std::vector<prediction::Outage> unintended_outages(const Preview& preview) {
   return outages;
 }
 
+/// The planner still wants to start what is ordered after a stopped resource.
+bool is_futile(const Step& step, const Preview& preview) {
+  return step.action.blocked &&
+         std::ranges::any_of(preview.prediction.outages, [&](const prediction::Outage& each) {
+           return each.resource == step.action.resource && follows_intended_stop(each);
+         });
+}
+
 Warnings all_warnings(const Preview& preview) {
   Warnings warnings = preview.warnings;
   const prediction::Prediction& prediction = preview.prediction;
   warnings.insert(warnings.end(), prediction.caveats.begin(), prediction.caveats.end());
+  if (const auto ids = left_stopped(preview);
+      !ids.empty() && preview.interrupts() && !preview.is_temporary)
+    warnings.push_back(
+        cat(base::join(ids, ", "), ids.size() == 1 ? " stays" : " stay", " stopped."));
   ResourceIds others;
   for (const Step& step : preview.background) {
     if (!step.action.blocked) others.insert(step.configured_id);
@@ -168,6 +181,7 @@ std::string preview_text(const Preview& preview, const cli::Terminal& terminal) 
   std::vector<std::string> blocked;
   for (std::size_t i = 0; i < preview.prediction.steps.size(); ++i) {
     const Step& step = preview.prediction.steps[i];
+    if (is_futile(step, preview)) continue;
     (step.action.blocked ? blocked : (step.interrupts ? interruptions : others))
         .push_back(step_text(preview, i));
   }
@@ -205,8 +219,9 @@ std::string preview_text(const Preview& preview, const cli::Terminal& terminal) 
 Json preview_json(const Preview& preview) {
   const prediction::Prediction& prediction = preview.prediction;
   Json actions = Json::array();
-  for (std::size_t i = 0; i < prediction.steps.size(); ++i)
-    actions.push_back(step_json(preview, i));
+  for (std::size_t i = 0; i < prediction.steps.size(); ++i) {
+    if (!is_futile(prediction.steps[i], preview)) actions.push_back(step_json(preview, i));
+  }
   return {{"version", 1},
           {"id", plan_id(preview)},
           {"cib_version", cib::to_string(cib::read_version(preview.cib.root()))},

@@ -152,6 +152,13 @@ Result<void> undo_event(xml::Element cib, const ConfigurationChange& change,
 
 }  // namespace
 
+Result<std::pair<xml::Document, xml::Document>> cibs_around(history::Source& history,
+                                                            const history::Event& event) {
+  auto states = states_around(history, event.time, epoch_of(event).value_or(Epoch()));
+  if (!states) return states.error();
+  return std::pair(std::move(states->first.cib), std::move(states->second.cib));
+}
+
 Result<void> revert_change(xml::Element cib, std::string_view name, history::Source& history,
                            const std::string& backup_folder) {
   const std::optional<Epoch> epoch = parse_epoch(name);

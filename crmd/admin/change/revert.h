@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "lib/base/result.h"
 #include "lib/history/source.h"
@@ -17,5 +18,9 @@ namespace systole::crmd::change {
 /// if the history lacks the change, kUnsafe if a secret is not available, and those of undo().
 base::Result<void> revert_change(xml::Element cib, std::string_view name, history::Source& history,
                                  const std::string& backup_folder);
+
+/// The whole CIB directly before and after the change of `event`, without secrets.
+base::Result<std::pair<xml::Document, xml::Document>> cibs_around(history::Source& history,
+                                                                  const history::Event& event);
 
 }  // namespace systole::crmd::change

@@ -68,6 +68,20 @@ class Verbs(ClusterTest):
         self.systole("resume node1")
         self.assertNotIn("standby", self.node.run("cibadmin --query --scope nodes").stdout)
 
+    def test_undo_moves_a_service_back_and_names_the_direction_of_a_maintenance(self):
+        """A second undo does not move it again, and a restart has nothing to take back."""
+        self.systole("move web node2")
+        self.assertIn("Move web-Dummy from node2 to node1", self.systole("undo"))
+        self.assertIn("The last change was an undo", self.systole("undo"))
+        self.assertEqual(self.where("web-Dummy"), ["node1"])
+        self.assertNotIn("rsc_location", self.constraints())
+        self.systole("restart web")
+        self.assertIn("A restart leaves nothing to undo", self.systole("undo"))
+        self.systole("maintenance on web")
+        self.assertIn("This turns maintenance off again for web.", self.systole("undo --dry-run", 2))
+        self.systole("maintenance off web")
+        self.assertIn("This turns maintenance on again for web.", self.systole("undo --dry-run", 2))
+
     def test_stop_start_maintenance_cleanup_edit_and_remove(self):
         """The exported configuration is the same after each pair of commands."""
         before = self.node.run("systole config show").stdout
@@ -94,6 +108,9 @@ class Verbs(ClusterTest):
         for name in ("node1", "node2", "node1"):
             self.systole(f"move db {name}")
             self.assertRegex(self.node.run("crm_resource --locate --resource db").stdout, f"{name} (Promoted|Master)")
+        self.systole("undo")
+        self.assertRegex(self.node.run("crm_resource --locate --resource db").stdout, "node2 (Promoted|Master)")
+        self.systole("move db node1")
         self.assertNotIn("rsc_location", self.constraints())
         for name in ("node2", "node1"):
             self.systole(f"move db {name}")

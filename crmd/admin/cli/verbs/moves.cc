@@ -181,26 +181,7 @@ Result<void> review_move(Preview& preview, const change::Subject& subject,
 
 Result<int> run_move(cli::Call& call) {
   auto application = open_on_cluster(call);
-  if (!application) return application.error();
-  const facts::Source& source = application->source();
-  const auto view = change::read_view(source);
-  const auto subject = view ? change::find_subject(*view, call.arguments().front()) : view.error();
-  if (!subject) return subject.error();
-  const auto wanted = choose_destination(source, *view, *subject, call.arguments());
-  if (!wanted) return wanted.error();
-  if (change::has_arrived(*view, *subject, *wanted)) {
-    return application->complete(change::set_temporary({}, subject->top, {}));
-  }
-  auto plan = application->plan(steering(*application, subject->top, *wanted));
-  const Result<void> reviewed = plan ? review_move(*plan, *subject, *wanted) : plan.error();
-  const auto steered =
-      reviewed ? steer(*application, subject->top, *std::move(plan)) : reviewed.error();
-  if (!steered) return steered.error();
-  if (const auto now = change::read_view(source);
-      *steered && now && !change::has_arrived(*now, *subject, *wanted)) {
-    application->add_difference(cat(subject->top, " has not stayed where it was moved"));
-  }
-  return application->finish();
+  return application ? move(*application, call.arguments()) : application.error();
 }
 
 /// Whether an earlier restart has stopped the resource and left its ban behind.
@@ -252,6 +233,31 @@ Result<int> run_restart(cli::Call& call) {
 }
 
 }  // namespace
+
+Result<int> move(Application& application, const std::vector<std::string>& arguments,
+                 const std::string& remark) {
+  const facts::Source& source = application.source();
+  const auto view = change::read_view(source);
+  const auto subject = view ? change::find_subject(*view, arguments.front()) : view.error();
+  if (!subject) return subject.error();
+  const auto wanted = choose_destination(source, *view, *subject, arguments);
+  if (!wanted) return wanted.error();
+  if (change::has_arrived(*view, *subject, *wanted)) {
+    return application.complete(change::set_temporary({}, subject->top, {}));
+  }
+  auto plan = application.plan(steering(application, subject->top, *wanted));
+  if (plan && !remark.empty()) plan->warnings.push_back(remark);
+  const Result<void> reviewed = plan ? review_move(*plan, *subject, *wanted) : plan.error();
+  const auto steered =
+      reviewed ? steer(application, subject->top, *std::move(plan)) : reviewed.error();
+  if (!steered) return steered.error();
+  if (const auto now = change::read_view(source);
+      *steered && now && !change::has_arrived(*now, *subject, *wanted)) {
+    application.add_difference(cat(subject->top, " has not stayed where it was moved"));
+  }
+  return application.finish();
+}
+
 }  // namespace systole::crmd::verbs
 
 namespace systole::crmd::move_command {

@@ -13,4 +13,8 @@ namespace systole::crmd::verbs {
 base::Result<int> finish_if_running(const cli::Call& call, change::Application& application,
                                     const std::vector<std::string>& ids);
 
+/// `systole move` with these arguments. `remark` is a further sentence for the plan.
+base::Result<int> move(change::Application& application, const std::vector<std::string>& arguments,
+                       const std::string& remark = "");
+
 }  // namespace systole::crmd::verbs

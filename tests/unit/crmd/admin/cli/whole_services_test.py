@@ -106,6 +106,67 @@ class Verbs(ServiceTest):
             self.assertEqual(self.report("status", code)["services"][0]["nodes"], nodes, agent)
 
 
+class Plans(ServiceTest):
+    """A plan says what will happen. The group web starts after the clone helpers, and cache runs with web."""
+
+    def setUp(self):
+        super().setUp()
+        unit = '<primitive id="{0}" class="systemd" type="{0}"/>'.format
+        self.load(f'<group id="web">{unit("address")}{unit("server")}</group>'
+                  f'<clone id="helpers">{unit("helper")}</clone>{unit("cache")}',
+                  '<rsc_colocation id="with" rsc="cache" with-rsc="web" score="INFINITY"/>'
+                  '<rsc_order id="order" first="helpers" then="web"/>')
+
+    def create(self, resource):
+        """Adds a resource in XML."""
+        self.run_tool("cibadmin --create --scope resources --xml-pipe", text=resource)
+
+    def plan(self, words, code):
+        """The JSON of a dry run."""
+        return json.loads(self.run_tool(f"systole {words} --dry-run --output-as=json", code))
+
+    def test_a_stop_lists_only_stops(self):
+        """What needs the resource stops with it, which is no reason for an objection."""
+        for words in ("stop helpers", "stop helper", "set helpers target-role=Stopped"):
+            plan = self.plan(words, 3)
+            self.assertEqual({each["kind"] for each in plan["actions"]}, {"stop"}, words)
+            self.assertEqual(plan["objections"], [], words)
+            self.assertIn("web, helpers, cache stay stopped.", plan["warnings"], words)
+        self.assertNotRegex(self.run_tool("systole stop helpers --dry-run", 3), "Start |cannot start")
+
+    def test_a_start_behind_a_stopped_resource_is_objected_to(self):
+        """So is the removal of a resource that others need."""
+        self.assertIn("could run nowhere", str(self.plan("service remove helpers", 3)["objections"]))
+        self.create(f'<primitive id="off" class="systemd" type="off">{pairs("meta_attributes", "off", "target-role", "Stopped")}'
+                    "</primitive>")
+        self.assertIn("could run nowhere", str(self.plan("service change web --after off", 3)["objections"]))
+        self.change("stop helpers web")
+        self.simulate()
+        self.assertIn("it needs helpers, which is stopped on purpose", str(self.plan("start web", 2)["objections"]))
+
+    def test_a_plan_names_what_stays_stopped(self):
+        """After a restart or a move, nothing does."""
+        self.assertIn("power, web, helpers, cache stay stopped.", self.plan("drain a b", 3)["warnings"])
+        self.assertIn("server, cache stay stopped.", self.plan("stop server", 3)["warnings"])
+        for words in ("restart web", "move web", "drain a"):
+            self.assertNotIn("stopped.", str(self.plan(words, 3)["warnings"]), words)
+
+    def test_the_last_fence_device_is_not_stopped_without_force(self):
+        """A second device makes the first one dispensable."""
+        for words in ("stop power", "set power target-role=Stopped"):
+            self.assertEqual(self.plan(words, 2)["objections"], [f"{node} could no longer be fenced" for node in "ab"], words)
+        self.assertEqual(self.plan("move power", 3)["objections"], [])
+        self.create('<primitive id="spare" class="stonith" type="fence_none"/>')
+        self.assertEqual(self.plan("stop power", 2)["objections"], [])
+
+    def test_the_recovery_of_another_service_is_no_interruption_of_the_change(self):
+        """It needs no consent either."""
+        self.run_tool("crm_simulate -Q -x cib.xml -i cache_monitor_7000@a=1 -i cache_monitor_7000@b=1 -I cib.xml")
+        plan = self.plan("set helpers priority=1", 2)
+        self.assertEqual(plan["actions"], [])
+        self.assertIn("Apart from this change, the cluster has work to do for cache.", plan["warnings"])
+
+
 class Files(ServiceTest):
     """What a file does to a maintenance."""
 
