@@ -96,8 +96,7 @@ base::Result<std::string> answer(std::string_view verb) {
     return to_text(describe_service(survey, request->service, Caller::kCommand, memory));
   const auto profile = parse_profile(request->profile);
   if (!profile) return {base::Errc::kProtocol, "the profile has an unknown format"};
-  model::ServiceReadiness readiness{profile->service, profile->node, profile->needs.is_complete,
-                                    profile->findings};
+  model::ServiceReadiness readiness = own_readiness(*profile);
   if (profile->node != node.name)
     readiness = judge_standby(survey, request->service, *profile, memory);
   model::ReadinessReport report{probe_system_disk(node.name), {readiness}};

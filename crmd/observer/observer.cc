@@ -129,9 +129,10 @@ void Observer::describe_services(Survey& survey) {
     if (!view_.runs_here(service)) continue;
     Profile profile =
         describe_service(survey, service, Caller::kDaemon, memories_.of(service.name));
-    if (!watches_all_ && has_watched_members(service)) profile.needs.is_complete = false;
-    served_.push_back({service.name, profile.node, profile.needs.is_complete,
-                       std::exchange(profile.findings, {})});
+    if (!watches_all_ && has_watched_members(service))
+      profile.needs.note_gap("fanotify cannot watch all file systems of " + profile.node);
+    served_.push_back(own_readiness(profile));
+    profile.findings.clear();
     profiles[service.name] = to_text(profile);
   }
   for (std::string& message : exchange_.announce(profiles)) {

@@ -36,6 +36,7 @@ void add_report(machines::Machine& node, const std::string& text, Comparison& re
     result.findings.push_back({each, &node});
   for (const model::ServiceReadiness& service : report.services) {
     result.is_complete = result.is_complete && service.is_complete;
+    if (result.unseen.empty()) result.unseen = service.gap;
     for (const model::ReadinessFinding& each : service.findings)
       result.findings.push_back({each, &node});
   }

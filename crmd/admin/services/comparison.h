@@ -23,6 +23,7 @@ struct Comparison {
   std::vector<std::string> gaps;
   /// False if the observer has reached a limit, or has not seen all that the service uses.
   bool is_complete = true;
+  std::string unseen{};  ///< the reason for that, as a clause
 
   void drop_accepted(const observer::ClusterFacts& cluster);
 };

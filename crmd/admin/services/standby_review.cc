@@ -27,6 +27,11 @@ class StandbyReview {
     found.drop_accepted(cluster);
     for (const std::string& gap : found.gaps)
       takeover_.work.warnings.insert(base::cat(service_.name, " was not compared on ", gap, "."));
+    // The observer sees an agent or a project only once the cluster has started it.
+    if (!found.unseen.empty() && service_.names_of(observer::Member::Kind::kAgent).empty() &&
+        service_.names_of(observer::Member::Kind::kProject).empty())
+      takeover_.work.warnings.insert(base::cat("The standby of ", service_.name,
+                                               " stays unknown, because ", found.unseen, "."));
     for (machines::Machine* standby : nodes_) {
       if (standby != &source && may_copy && has_new_program_)
         copy_settings(sort_differences(source, *standby, found.findings, cluster), found.findings);
@@ -134,7 +139,8 @@ class StandbyReview {
   /// Whether the kinds already object to this, or repair it.
   bool is_handled(const NodeFinding& finding) const {
     namespace rule = model::readiness_rule;
-    if (finding.rule == rule::kGuestDiffers) return !origin_.defined.contains(finding.node->name());
+    if (finding.rule == rule::kGuestDiffers)
+      return is_repaired_by_sync(finding) && !origin_.defined.contains(finding.node->name());
     if (finding.rule == rule::kDataOutside)
       return !origin_.defined.empty() && service_.names_of(observer::Member::Kind::kUnit).empty();
     return finding.rule == rule::kAgentMissing;

@@ -55,6 +55,7 @@ model::ReadinessReport ReportFilter::apply(model::ReadinessReport report, std::s
       if (is_accepted(finding) || std::ranges::any_of(service.findings, contains_it)) continue;
       if (due_[finding_key(service, finding)]) {
         service.is_complete = false;
+        if (service.gap.empty()) service.gap = "a new difference is being confirmed";
       } else if (service.findings.size() < kMostPublishedFindings) {
         service.findings.push_back(std::move(finding));
       } else {
@@ -62,9 +63,6 @@ model::ReadinessReport ReportFilter::apply(model::ReadinessReport report, std::s
       }
     }
   }
-  std::erase_if(report.services, [](const model::ServiceReadiness& each) {
-    return !each.is_complete && each.findings.empty();
-  });
   return report;
 }
 

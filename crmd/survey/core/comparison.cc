@@ -267,6 +267,11 @@ class Comparison {
                                      : cat("The guest ", name, " is not defined on ", standby_),
           sync_);
     }
+    for (const auto& [key, title] : needs_.facilities) {
+      if (!has_.facilities.contains(key))
+        add(rule::kGuestDiffers, key.substr(key.rfind(' ') + 1), cat(standby_, " lacks ", title),
+            "");
+    }
   }
 
   void compare_hosts() {

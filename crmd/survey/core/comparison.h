@@ -43,7 +43,7 @@ struct LocalData {
 
   Kind kind = Kind::kDirectory;
   std::string path;
-  std::string detail{};  ///< a file in the directory, the container, or the guest
+  std::string detail{};  ///< a file in the directory, the container, or a guest that can move it
 };
 
 /// The folder on a mount of the service in which it writes, and whose name binds it to this host.

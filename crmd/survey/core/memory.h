@@ -12,6 +12,8 @@ namespace systole::observer {
 
 /// The most files of one service that are remembered, and the most that are compared.
 inline constexpr std::size_t kMostFiles = 5000;
+inline constexpr std::string_view kTooManyFiles =
+    "it uses more than 5,000 files outside its mounts";
 
 enum class Access : std::uint8_t { kRead, kWrite };
 

@@ -228,6 +228,14 @@ bool mentions(std::string_view text, std::string_view word) {
   });
 }
 
+bool calls(std::string_view script, std::string_view program) {
+  return std::ranges::any_of(lines_without_comments(script), [&](std::string_view line) {
+    return std::ranges::any_of(base::split(line, " \t\"'=;&|()`"), [&](std::string_view word) {
+      return name_of(word) == program && (word == program || folder_of(word).ends_with("bin"));
+    });
+  });
+}
+
 std::string without_host_name(std::string_view text, std::string_view host) {
   std::string neutral;
   for (auto at = find_word(text, host); at != std::string_view::npos; at = find_word(text, host)) {

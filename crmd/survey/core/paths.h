@@ -59,6 +59,9 @@ std::vector<std::string> mentioned_paths(std::string_view text);
 /// Whether a line that is no comment has this address or host name as a whole word.
 bool mentions(std::string_view text, std::string_view word);
 
+/// Whether a line of a script that is no comment has a program of this name as one of its words.
+bool calls(std::string_view script, std::string_view program);
+
 /// `text` with a placeholder for each occurrence of the host name as a whole word.
 std::string without_host_name(std::string_view text, std::string_view host);
 

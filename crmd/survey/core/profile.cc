@@ -55,10 +55,12 @@ void read_profile_row(const model::Row& row, Profile& profile) {
     needs.networks.push_back({static_cast<Network::Kind>(row[2][0]), name, row[3]});
   } else if (kind == "guest") {
     needs.guests[name] = row[2];
+  } else if (kind == "facility") {
+    needs.facilities[name] = row[2];
   } else if (kind == "finding") {
     profile.findings.push_back({name, row[2], row[3], row[4], row[5]});
   } else if (kind != "service") {
-    needs.is_complete = false;
+    needs.note_gap(profile.node + " has a later release of Systole");
   }
 }
 
@@ -68,7 +70,7 @@ std::string to_text(const Profile& profile) {
   const Inventory& needs = profile.needs;
   std::string text(kProfileHeading);
   append_row({"service", profile.service, profile.node, profile.key_id, flag_text(needs.has_people),
-              flag_text(needs.has_hosts), flag_text(needs.is_complete)},
+              flag_text(needs.has_hosts), flag_text(needs.gap.empty()), needs.gap},
              text);
   for (const auto& [name, each] : needs.programs)
     append_row({"program", name, each.resource, each.state, each.file}, text);
@@ -94,6 +96,7 @@ std::string to_text(const Profile& profile) {
   append_pairs("host", needs.hosts, text);
   append_pairs("address", needs.bound_addresses, text);
   append_pairs("guest", needs.guests, text);
+  append_pairs("facility", needs.facilities, text);
   for (const Listener& each : needs.listeners)
     append_row({"listener", each.port, each.address}, text);
   for (const auto& [name, each] : needs.images)
@@ -114,7 +117,8 @@ std::optional<Profile> parse_profile(std::string_view text) {
   Profile profile{first[1], first[2], first[3]};
   profile.needs.has_people = !first[4].empty();
   profile.needs.has_hosts = !first[5].empty();
-  profile.needs.is_complete = !first[6].empty();
+  profile.needs.gap = first[7];
+  if (first[6].empty()) profile.needs.note_gap("the survey of " + profile.node + " is incomplete");
   for (const std::string_view row : rows) read_profile_row(model::Row(row), profile);
   return profile;
 }

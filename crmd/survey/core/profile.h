@@ -128,9 +128,15 @@ struct Inventory {
   std::map<std::string, std::string> guests{};  ///< a digest of the definition
   bool has_people = false;                      ///< `users` has all people
   bool has_hosts = false;                       ///< the service reads /etc/hosts
-  /// False if a limit was reached, or something could not be observed.
-  bool is_complete = true;
+  /// What a guest needs of its node: a title for each key, such as "path /dev/kvm".
+  std::map<std::string, std::string> facilities{};
+  /// Why the inventory is incomplete, as a clause. The standby is then unknown at best.
+  std::string gap{};
 
+  /// Keeps the first reason.
+  void note_gap(std::string reason) {
+    if (gap.empty()) gap = std::move(reason);
+  }
   bool operator==(const Inventory&) const = default;
 };
 

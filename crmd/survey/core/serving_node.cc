@@ -68,7 +68,7 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
               "node name, such as NODENAME=rabbit@localhost for RabbitMQ");
       break;
     case LocalData::Kind::kGuestDisk:
-      if (mount.empty()) break;
+      if (mount.empty() || data.detail.empty()) break;
       finding.repair =
           cat("virsh blockcopy ", shell_quote(data.detail), " ", shell_quote(data.path), " ",
               shell_quote(cat(mount, "/moved-", name_of(data.path))),

@@ -150,70 +150,90 @@ void describe_network(const DockerObject& network, Inventory& needs) {
   needs.networks.push_back({Network::Kind::kDocker, network[1], options});
 }
 
-void add_project_files(Survey& survey, const std::string& file, FileCollector& files) {
-  files.add_settings(file);
-  const Disk::Resolved folder = survey.disk().resolve(std::string(folder_of(file)));
-  if (!folder.is_readable()) return;
-  for (const std::string& each : list_folder(folder.path, kMostFiles)) {
-    if (each.ends_with(".env") || each.find(".override.y") != std::string::npos)
-      files.add_settings(each);
+/// What the agent says about the project, in the lines of its action `survey`. That reads the
+/// files, so for a project on a mount the daemon takes what the agent has recorded at the start.
+std::string ask_compose(Survey& survey, const Member& member, Caller caller,
+                        const DockerObjects& containers) {
+  const Disk::Resolved file = survey.disk().resolve(member.name);
+  if (caller == Caller::kDaemon && !file.is_readable()) {
+    for (const DockerObject& each : containers) {
+      // The agent's own file is the last one.
+      const std::string files = each.label("project.config_files");
+      const std::string last = files.substr(files.rfind(',') + 1);
+      if (belongs_to_project(survey, each, member.name) && last.ends_with(".override"))
+        return read_text(last.substr(0, last.rfind('.')) + ".parts-1");
+    }
+    return "";
+  }
+  // Compose is slow, so it is asked again only after a change.
+  const std::string folder(folder_of(file.path));
+  std::string state = base::join(list_folder(folder, kMostFiles), "\n");
+  for (const std::string& path : {file.path, folder + "/.env"})
+    state += survey.describe_file(path, true).digest;
+  const auto facts = survey.queries().ask(
+      {{ocf::agent_path({"ocf", "systole", "compose"}).value_or(""), "survey"},
+       std::chrono::minutes(30),
+       {"OCF_RESKEY_file=" + member.name, "STATE=" + survey.contents().digest(state)}});
+  if (facts && facts->find("\ndefined ") != std::string::npos) return *facts;
+  return base::cat("unclear Compose cannot read ", member.name, " on ", survey.node().name);
+}
+
+void describe_container(Survey& survey, const DockerObject& container, const DockerObjects& images,
+                        const DockerObjects& networks, Description& description) {
+  const std::string named = image_digest(survey, images, container[2]);
+  const std::string running =
+      container[4] == "0" ? named : image_digest(survey, images, container[3]);
+  description.needs.images[container[2]] = {running, running != named};
+  std::ranges::copy(published_by(container), std::back_inserter(description.published_ports));
+  for (const model::Row& row : container.all("mount"))
+    describe_container_mount(survey, container, row, description);
+  for (const model::Row& row : container.all("network")) {
+    const auto found =
+        std::ranges::find_if(networks, [&](const DockerObject& each) { return each[1] == row[1]; });
+    if (found != networks.end()) describe_network(*found, description.needs);
+    if (row[1] == "host")
+      description.host_network_processes.push_back(
+          base::parse_integer<pid_t>(container[4]).value_or(0));
   }
 }
 
 }  // namespace
 
-void describe_project(Survey& survey, const Member& member, Description& description) {
+void describe_project(Survey& survey, const Member& member, Caller caller,
+                      Description& description) {
   Inventory& needs = description.needs;
-  add_project_files(survey, member.name, description.files);
+  description.files.add_settings(member.name);
   for (const char* program : {"docker", "dockerd"})
     description.files.add_named(process::find_program(program));
-  DockerObjects containers =
-      list_docker(survey, "container", kContainerRows).value_or(DockerObjects());
-  std::erase_if(containers, [&](const DockerObject& each) {
-    return !belongs_to_project(survey, each, member.name);
-  });
+  const auto all = list_docker(survey, "container", kContainerRows);
   const auto images = list_docker(survey, "image", kImageRows);
   const auto networks = list_docker(survey, "network", kNetworkRows);
-  if (containers.empty() || !images || !networks) {
-    needs.is_complete = false;
-    return;
-  }
-  for (const DockerObject& container : containers) {
-    const std::string named = image_digest(survey, *images, container[2]);
-    const std::string running =
-        container[4] == "0" ? named : image_digest(survey, *images, container[3]);
-    needs.images[container[2]] = {running, running != named};
-    std::ranges::copy(published_by(container), std::back_inserter(description.published_ports));
-    for (const model::Row& row : container.all("mount"))
-      describe_container_mount(survey, container, row, description);
-    for (const model::Row& row : container.all("network")) {
-      const auto found = std::ranges::find_if(
-          *networks, [&](const DockerObject& each) { return each[1] == row[1]; });
-      if (found != networks->end()) describe_network(*found, needs);
-      if (row[1] == "host")
-        description.host_network_processes.push_back(
-            base::parse_integer<pid_t>(container[4]).value_or(0));
-    }
-  }
-}
-
-void describe_project_file(Survey& survey, const Member& member, Description& description) {
-  const std::string agent = ocf::agent_path({"ocf", "systole", "compose"}).value_or("");
-  const std::string text =
-      survey.queries()
-          .ask({.argv = {agent, "survey"}, .environment = {"OCF_RESKEY_file=" + member.name}})
-          .value_or("");
-  const DockerObjects images = list_docker(survey, "image", kImageRows).value_or(DockerObjects());
-  Inventory& needs = description.needs;
-  for (const std::string_view line : base::split(text, "\n")) {
+  const bool answers = all && images && networks;
+  if (!answers) needs.note_gap("Docker does not answer on " + survey.node().name);
+  if (!answers && caller == Caller::kDaemon) return;
+  DockerObjects containers = answers ? *all : DockerObjects();
+  const std::string facts = "\n" + ask_compose(survey, member, caller, containers);
+  // The agent also remembers the containers from before a link in the file's path was switched.
+  std::erase_if(containers, [&](const DockerObject& each) {
+    return !belongs_to_project(survey, each, member.name) &&
+           facts.find(base::cat("\nrunning ", name_of(each[1]), "\n")) == std::string::npos;
+  });
+  for (const std::string_view line : base::split(facts, "\n")) {
     const std::string_view key = line.substr(0, line.find(' '));
     const std::string value(base::trim(line.substr(key.size())));
-    if (key == "file") description.files.add_settings(value);
+    if (key == "file" || key == "absent") description.files.add_settings(value);
+    if (key == "unclear") needs.note_gap(value);
+    if (!containers.empty()) continue;
     if (key == "medium") description.files.add_named(value);
-    if (key == "image") needs.images.emplace(value, Image{image_digest(survey, images, value)});
+    if (key == "image")
+      needs.images.emplace(value, Image{images ? image_digest(survey, *images, value) : ""});
     if (key == "network" && std::ranges::count(needs.networks, value, &Network::name) == 0)
       needs.networks.push_back({Network::Kind::kDocker, value});
   }
+  if (containers.empty())
+    needs.note_gap(base::cat(member.id, " has no container on ", survey.node().name));
+  for (const DockerObject& each : containers)
+    describe_container(survey, each, *images, *networks, description);
 }
 
 void inspect_docker(Survey& survey, const Inventory& needs, Inventory& found) {
@@ -222,7 +242,7 @@ void inspect_docker(Survey& survey, const Inventory& needs, Inventory& found) {
   const auto networks = list_docker(survey, "network", kNetworkRows);
   // A daemon that answers has at least its built-in networks.
   const bool answers = images && networks && !networks->empty();
-  if (!answers) found.is_complete = false;
+  if (!answers) found.note_gap("Docker does not answer on " + survey.node().name);
   for (const auto& [name, image] : needs.images) {
     const std::string digest = answers ? image_digest(survey, *images, name) : image.digest;
     if (!answers || !digest.empty()) found.images[name] = {digest};

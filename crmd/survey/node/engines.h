@@ -4,8 +4,10 @@
 
 #include "crmd/survey/core/comparison.h"
 #include "crmd/survey/node/file_collector.h"
+#include "crmd/survey/node/inspection.h"
 
-/// What Compose projects and guests need. Nothing here starts the daemon of Docker or libvirt.
+/// What Compose projects and guests need. The observer does not start the daemon of Docker for
+/// that.
 namespace systole::observer {
 
 /// The results of a look at the members of one service on its serving node.
@@ -17,9 +19,8 @@ struct Description {
   std::vector<pid_t> host_network_processes{};  ///< of containers
 };
 
-void describe_project(Survey& survey, const Member& member, Description& description);
-/// Asks the agent about a project without containers. That reads the file, also on a mount.
-void describe_project_file(Survey& survey, const Member& member, Description& description);
+void describe_project(Survey& survey, const Member& member, Caller caller,
+                      Description& description);
 void describe_guest(Survey& survey, const Member& member, Description& description);
 
 /// These add to `found` what this node has of `needs`.

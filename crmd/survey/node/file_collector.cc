@@ -32,13 +32,14 @@ File* FileCollector::add_entry(const std::string& path, bool is_demanded) {
                        lies_in_any(path, data_directories_)))
     return nullptr;
   if (inventory_.files.size() >= (is_demanded ? 2 : 1) * kMostFiles) {
-    inventory_.is_complete = false;
+    inventory_.note_gap(std::string(kTooManyFiles));
     return nullptr;
   }
   File file = survey_.describe_file(path, true);
   if (file.type == File::Type::kAbsent || file.type == File::Type::kOther) return nullptr;
   if (!is_demanded && !is_compared_entry(path, file.type)) return nullptr;
-  if (file.type == File::Type::kFile && file.digest.empty()) inventory_.is_complete = false;
+  if (file.type == File::Type::kFile && file.digest.empty())
+    inventory_.note_gap(base::cat(survey_.node().name, " cannot read ", path));
   return &(inventory_.files[path] = std::move(file));
 }
 
@@ -113,10 +114,10 @@ void FileCollector::add_applications() {
     in_use.emplace(folder_of(path));
   }
   // The limit may cut these off, because everything that was used has its place already.
-  const bool was_complete = inventory_.is_complete;
+  std::string gap = inventory_.gap;
   add_application_folders(in_use);
   add_application_folders(roots);
-  inventory_.is_complete = was_complete;
+  inventory_.gap = std::move(gap);
 }
 
 void FileCollector::add_application_folders(const std::set<std::string>& folders) {

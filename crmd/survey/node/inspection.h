@@ -20,6 +20,12 @@ bool has_watched_members(const Service& service);
 /// are gone.
 Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory);
 
+/// The serving node's entry in a report.
+inline model::ServiceReadiness own_readiness(const Profile& profile) {
+  const std::string& gap = profile.needs.gap;
+  return {profile.service, profile.node, gap.empty(), profile.findings, 0, gap};
+}
+
 /// Compares this node with the serving one, and remembers the files that the service reads there.
 model::ServiceReadiness judge_standby(Survey& survey, const Service& service,
                                       const Profile& profile, Memory& memory);

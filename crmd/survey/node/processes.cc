@@ -91,15 +91,6 @@ void sample_mappings(pid_t pid, const std::string& member, Usage& usage) {
   }
 }
 
-/// False in a container, whose paths mean nothing here. After chroot(), /proc shows full paths.
-bool shares_root(pid_t pid) {
-  struct stat ours {};
-  struct stat theirs {};
-  return read_link(proc_path(pid, "root")) != "/" ||
-         (stat("/", &ours) == 0 && stat(proc_path(pid, "root").c_str(), &theirs) == 0 &&
-          ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino);
-}
-
 /// `field` is ADDRESS:PORT in hexadecimal. The address has 32-bit words in the machine's order.
 std::optional<Listener> parse_endpoint(std::string_view field, std::string_view protocol) {
   const auto number = [](std::string_view digits) {
@@ -137,6 +128,15 @@ std::optional<std::string> owner_of(pid_t pid) {
   return "";
 }
 
+bool is_in_container(pid_t pid) {
+  struct stat ours {};
+  struct stat theirs {};
+  // After chroot(), /proc shows full paths.
+  return read_link(proc_path(pid, "root")) == "/" && stat("/", &ours) == 0 &&
+         stat(proc_path(pid, "root").c_str(), &theirs) == 0 &&
+         (ours.st_dev != theirs.st_dev || ours.st_ino != theirs.st_ino);
+}
+
 ProcessTable list_processes() {
   ProcessTable table;
   for (const pid_t pid : all_pids()) {
@@ -160,7 +160,7 @@ void sample_processes(const std::vector<pid_t>& pids, const std::string& member,
         base::cat(status_number(status, "PPid").value_or(0), read_link(proc_path(pid, "exe")));
     const int number = ++workers[kind];
     if (number > kSampledWorkers || workers.size() > 50) continue;
-    const bool has_our_root = shares_root(pid);
+    const bool has_our_root = !is_in_container(pid);
     sample_descriptors(pid, has_our_root, member, sample);
     if (has_our_root && number == 1) sample_mappings(pid, member, sample.usage);
   }

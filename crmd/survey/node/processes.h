@@ -19,6 +19,9 @@ namespace systole::observer {
 /// Empty if the process has no owner, and nothing if it has ended or may still get one.
 std::optional<std::string> owner_of(pid_t pid);
 
+/// Whether the process has another root, so that its paths mean nothing here.
+bool is_in_container(pid_t pid);
+
 using ProcessTable = std::map<std::string, std::vector<pid_t>>;  ///< by owner
 ProcessTable list_processes();
 

@@ -10,6 +10,42 @@
 namespace systole::observer {
 namespace {
 
+/// The children of these programs have another control group or another root.
+constexpr std::string_view kLaunchers =
+    "conmon containerd ctr docker docker-compose dockerd incus libvirtd lxc lxc-start machinectl "
+    "nerdctl podman podman-compose systemd-nspawn systemd-run virsh";
+
+/// The commands of a unit. Without a process, they include the scripts that have ended.
+std::string commands_of(Survey& survey, const std::string& owner) {
+  std::string text = base::join(survey.unit(owner).values("ExecStart"), "\n");
+  if (!survey.processes_of(owner).empty()) return text;
+  for (const std::string& path : mentioned_paths(text)) {
+    const Contents::Summary* summary = survey.summary_of(survey.disk().resolve(path).path);
+    if (summary != nullptr && summary->is_settings) text += "\n" + read_text(path);
+  }
+  return text;
+}
+
+/// What takes the work of a unit or an agent out of the observer's sight; empty if nothing does.
+std::string find_launcher(Survey& survey, const std::string& owner) {
+  const Unit& unit = survey.unit(owner);
+  if (unit.related("Requires BindsTo").contains("docker.service")) return "docker";
+  std::string commands = commands_of(survey, owner);
+  for (const pid_t pid : survey.processes_of(owner)) {
+    if (is_in_container(pid)) return "a container";
+    commands += "\n" + read_link(base::cat("/proc/", pid, "/exe"));
+  }
+  for (const std::string_view name : base::split(kLaunchers, " ")) {
+    if (calls(commands, name)) return std::string(name);
+  }
+  // pam_systemd moves su and its children to a session.
+  const pid_t main = base::parse_integer<pid_t>(unit.value("MainPID")).value_or(0);
+  const bool has_left = main > 0 ? owner_of(main).value_or(owner) != owner
+                                 : survey.processes_of(owner).empty() &&
+                                       (calls(commands, "su") || calls(commands, "runuser"));
+  return has_left ? "a login session" : "";
+}
+
 /// Makes the profile of one service.
 ///
 /// The files that were seen in use are not enough. The service may have started before the
@@ -55,9 +91,7 @@ class Profiler {
         describe_agent(member);
         break;
       case Member::Kind::kProject:
-        describe_project(survey_, member, description_);
-        if (caller == Caller::kCommand && profile_.needs.images.empty())
-          describe_project_file(survey_, member, description_);
+        describe_project(survey_, member, caller, description_);
         break;
       case Member::Kind::kGuest:
         describe_guest(survey_, member, description_);
@@ -72,7 +106,10 @@ class Profiler {
     const std::string source =
         unit.value(unit.value("SourcePath").empty() ? "FragmentPath" : "SourcePath");
     const std::string file = survey_.disk().resolve(source).path;
-    if (unit.id().empty()) profile_.needs.is_complete = false;
+    if (unit.id().empty()) profile_.needs.note_gap("systemd does not answer on " + profile_.node);
+    if (const std::string program = find_launcher(survey_, name); !program.empty())
+      profile_.needs.note_gap(base::cat(name, " runs programs through ", program,
+                                        ", where the observer cannot see them"));
     if (name == survey_.unit(member.name).id())
       profile_.needs.programs[member.name] = {member.id, unit.value("LoadState"), file};
     for (const std::string& path : administrators_unit_paths(name)) {
@@ -130,7 +167,8 @@ class Profiler {
       if (!is_data && status && S_ISREG(status->st_mode)) files_.add_named(path);
     }
     // Its program runs elsewhere, as in a container, or has cleared its environment.
-    if (survey_.processes_of(member.id).empty()) profile_.needs.is_complete = false;
+    if (survey_.processes_of(member.id).empty() || !find_launcher(survey_, member.id).empty())
+      profile_.needs.note_gap("the observer cannot see the processes of " + member.id);
   }
 
   void describe_usage() {
@@ -142,7 +180,7 @@ class Profiler {
         if (lies_in_any(path, "/etc /usr") == is_system) files_.add_read(path, reader);
       }
     }
-    if (usage.is_full()) profile_.needs.is_complete = false;
+    if (usage.is_full()) profile_.needs.note_gap(std::string(kTooManyFiles));
     for (const auto& each : usage.log_folders) {
       // A folder that nothing names, such as one for each month, is made by the program.
       if (folder_of(each.first) == "/var/log" || files_.names_folder(name_of(each.first)))

@@ -39,7 +39,7 @@ void inspect_programs(Survey& survey, const Inventory& needs, Inventory& found) 
     std::string state = survey.unit(name).value("LoadState");
     if (name.starts_with('/'))
       state = survey.disk().status_of(survey.disk().resolve(name).path) ? "loaded" : "not-found";
-    if (state.empty()) found.is_complete = false;
+    if (state.empty()) found.note_gap("systemd does not answer on " + survey.node().name);
     found.programs[name] = {needed.resource, state};
   }
 }
@@ -125,8 +125,11 @@ model::ServiceReadiness judge_standby(Survey& survey, const Service& service,
                                       const Profile& profile, Memory& memory) {
   const Inventory& needs = profile.needs;
   model::ServiceReadiness readiness{service.name, profile.node};
-  if (profile.key_id != survey.key_id()) return readiness;
-  Inventory found;
+  if (profile.key_id != survey.key_id()) {
+    readiness.gap = "the nodes have different keys for Corosync";
+    return readiness;
+  }
+  Inventory found{.gap = needs.gap};
   inspect_programs(survey, needs, found);
   inspect_files(survey, needs, found);
   inspect_listeners(survey, service, needs, found);
@@ -138,7 +141,8 @@ model::ServiceReadiness judge_standby(Survey& survey, const Service& service,
     if (!file.reader.empty()) memory.usage.note(path, Access::kRead, file.reader);
   }
   forget_obsolete(survey, service, memory.usage);
-  readiness.is_complete = needs.is_complete && found.is_complete;
+  readiness.is_complete = found.gap.empty();
+  readiness.gap = found.gap;
   readiness.findings =
       compare({service, profile, found, survey.node().name, survey.node().address},
               survey.cluster().accepted, std::time(nullptr), memory.differing_since);

@@ -16,7 +16,7 @@ constexpr const char* kShownProperties =
     "ExecStartPre,"
     "ExecStartPost,ExecStop,WorkingDirectory,User,StateDirectory,LogsDirectory,Triggers,Wants,"
     "Requires,BindsTo,"
-    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory";
+    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory,MainPID,CanReload";
 
 std::string short_host_name() {
   utsname names{};

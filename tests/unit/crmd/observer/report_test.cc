@@ -18,23 +18,29 @@ model::ReadinessReport report_on(const std::vector<std::string>& paths) {
   return report;
 }
 
+model::ReadinessReport unconfirmed() {
+  return {.services = {
+              {.service = "web", .source = "a", .gap = "a new difference is being confirmed"}}};
+}
+
 TEST(ReadinessReport, SurvivesTheAttribute_WithAnyBytes) {
   const model::ReadinessReport report = report_on({"/a b,c%41\n\xff"});
   EXPECT_EQ(model::parse_readiness_value(model::readiness_value(report)), report);
+  EXPECT_EQ(model::parse_readiness_value(model::readiness_value(unconfirmed())), unconfirmed());
   EXPECT_EQ(model::parse_readiness_value("readiness,2 service,web,a"), model::ReadinessReport());
 }
 
 TEST(ReportFilter, SaysUnknown_UntilAFindingHasLasted) {
   ReportFilter filter;
-  EXPECT_TRUE(filter.apply(report_on({"/a"}), "", 0s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({"/a"}), "", 0s), unconfirmed());
   EXPECT_EQ(filter.apply(report_on({}), "", 30s), report_on({}));
-  EXPECT_TRUE(filter.apply(report_on({"/a"}), "", 60s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({"/a"}), "", 60s), unconfirmed());
   EXPECT_EQ(filter.apply(report_on({"/a"}), "", 120s), report_on({"/a"}));
 }
 
 TEST(ReportFilter, PublishesYoungerFindings_OnlyTogetherWithOneThatHasJustLasted) {
   ReportFilter filter;
-  EXPECT_TRUE(filter.apply(report_on({"/a"}), "", 0s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({"/a"}), "", 0s), unconfirmed());
   EXPECT_EQ(filter.apply(report_on({"/a", "/b"}), "", 60s), report_on({"/a", "/b"}));
   EXPECT_EQ(filter.apply(report_on({"/a", "/b", "/c"}), "", 90s).services.at(0).findings.size(),
             2U);
@@ -43,7 +49,7 @@ TEST(ReportFilter, PublishesYoungerFindings_OnlyTogetherWithOneThatHasJustLasted
 TEST(ReportFilter, ConfirmsNothingWithAnAcceptedFinding) {
   ReportFilter filter;
   EXPECT_EQ(filter.apply(report_on({"/a"}), "file-differs:/a", 0s), report_on({}));
-  EXPECT_TRUE(filter.apply(report_on({"/a", "/b"}), "file-differs:/a", 60s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({"/a", "/b"}), "file-differs:/a", 60s), unconfirmed());
 }
 
 TEST(ReportFilter, KeepsAFinding_AfterARestart) {
