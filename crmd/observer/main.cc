@@ -3,16 +3,15 @@
 #include <sys/file.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
 
 #include "crmd/observer/observer.h"
 #include "crmd/survey/core/paths.h"
-#include "crmd/survey/node/host_name.h"
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/owners.h"
-#include "crmd/survey/request.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cluster/corosync_group.h"
@@ -80,49 +79,6 @@ base::Result<void> run_daemon() {
   return result;
 }
 
-/// It reads the daemon's memory, but never writes it.
-base::Result<std::string> answer(std::string_view verb) {
-  const auto request = parse_request(process::read_all(STDIN_FILENO, "the request").value_or(""));
-  if (!request || request->key.empty())
-    return {base::Errc::kProtocol, "the request has an unknown format"};
-  const std::string address = read_own_node().value_or({}).address;
-  const OwnNode node{request->node, address.empty() ? request->node : address, request->key};
-  const std::vector<Service> services = {request->service};
-  Caches caches;
-  MemoryStore memories;
-  Memory& memory = memories.of(request->service.name);
-  Survey survey(caches, node, request->cluster, services);
-  if (verb == "describe")
-    return to_text(describe_service(survey, request->service, Caller::kCommand, memory));
-  const auto profile = parse_profile(request->profile);
-  if (!profile) return {base::Errc::kProtocol, "the profile has an unknown format"};
-  model::ServiceReadiness readiness = own_readiness(*profile);
-  if (profile->node != node.name)
-    readiness = judge_standby(survey, request->service, *profile, memory);
-  model::ReadinessReport report{probe_system_disk(node.name), {readiness}};
-  if (auto renamed = probe_host_name(node.name)) report.of_node.push_back(*std::move(renamed));
-  return model::readiness_value(report);
-}
-
-/// Prints those of the paths on standard input that are as a package has installed them.
-int print_defaults() {
-  Caches caches;
-  const OwnNode node{};
-  const ClusterFacts cluster;
-  const std::vector<Service> services;
-  Survey survey(caches, node, cluster, services);
-  Inventory found;
-  const std::string input = process::read_all(STDIN_FILENO, "the paths").value_or("");
-  for (const std::string_view line : base::split(input, "\n"))
-    found.files.emplace(line, survey.describe_file(std::string(line), true));
-  survey.add_packages(found);
-  std::string text;
-  for (const auto& [path, file] : found.files) {
-    if (!file.package.empty()) text += base::cat(path, "\n");
-  }
-  return process::write_all(STDOUT_FILENO, text) ? 0 : 1;
-}
-
 int run(const std::vector<std::string>& words) {
   // Without its digests, all files would look alike.
   if (const auto gnutls = remote::load_gnutls(); !gnutls) {
@@ -135,17 +91,17 @@ int run(const std::vector<std::string>& words) {
     return done ? 0 : 1;
   }
   if (words[0] == "owners") return print_owners({words.begin() + 1, words.end()});
-  if (words[0] == "defaults") return print_defaults();
   if (words[0] == "refresh") {
     const process::UniqueFd pipe(open(wake_path().c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
     return !pipe || process::write_all(pipe.get(), "\n") ? 0 : 1;
   }
-  if (words[0] != "describe" && words[0] != "compare") {
+  if (std::ranges::count(base::split("compare defaults describe settings", " "), words[0]) == 0) {
     std::fputs("systole-observer is an internal program; pacemakerd and systole start it\n",
                stderr);
     return kExitUsage;
   }
-  const auto text = answer(words[0]);
+  const auto text = answer(words[0], process::read_all(STDIN_FILENO, "the request").value_or(""),
+                           words[0] == "compare" ? read_own_node().value_or({}).address : "");
   if (!text) std::fprintf(stderr, "systole-observer: %s\n", text.error().message.c_str());
   return text && process::write_all(STDOUT_FILENO, *text) ? 0 : 1;
 }

@@ -25,10 +25,11 @@ std::string program_path() {
 
 std::string to_text(const Request& request) {
   std::string text(kRequestHeading);
-  model::append_row({"service", request.service.name, request.service.is_cloned ? "cloned" : "",
-                     request.node, request.key, request.cluster.accepted, request.profile,
-                     request.service.has_mirror ? "mirror" : ""},
-                    text);
+  model::append_row(
+      {"service", request.service.name, request.service.is_cloned ? "cloned" : "", request.node,
+       request.key, request.cluster.accepted, request.profile,
+       request.service.has_mirror ? "mirror" : "", request.service.is_new ? "new" : ""},
+      text);
   for (const Member& member : request.service.members) {
     model::append_row({"member", member.id, base::cat(static_cast<int>(member.kind)), member.name,
                        member.is_recorded ? "recorded" : ""},
@@ -50,7 +51,8 @@ std::optional<Request> parse_request(std::string_view text) {
   if (first[0] != "service") return std::nullopt;
   Request request{.service = {.name = first[1],
                               .is_cloned = !first[2].empty(),
-                              .has_mirror = !first[7].empty()},
+                              .has_mirror = !first[7].empty(),
+                              .is_new = !first[8].empty()},
                   .cluster = {.accepted = first[5]},
                   .node = first[3],
                   .key = first[4],

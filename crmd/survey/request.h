@@ -12,11 +12,16 @@
 ///
 ///   describe  reads a Request, and prints this node's profile of the service
 ///   compare   reads a Request with a profile, and prints a model::ReadinessReport with one service
+///   settings  reads one Request on each line, and prints the rows after kSettingsHeading
 ///   refresh   makes this node's daemon look again, and succeeds even if none runs
 ///
 /// The report has all findings, without a delay. On the node that made the profile, it has those
 /// that hold for every standby.
 namespace systole::observer {
+
+/// Each row has a file or a whole folder that belongs into a backup, the command that puts a change
+/// into effect, and a file of the package that a node must have to get a copy.
+inline constexpr std::string_view kSettingsHeading = "observer-settings,1";
 
 /// The path of systole-observer.
 std::string program_path();

@@ -24,7 +24,6 @@ systole_library(crmd_admin_machines
     step.cc
     timeouts.cc
     unit_containers.cc
-    unit_files.cc
     start_conditions.cc
     unit_survey.cc
     watched_paths.cc

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/survey/core/unit.h"
+#include "crmd/admin/machines/unit_survey.h"
 
 namespace systole::crmd::machines {
 

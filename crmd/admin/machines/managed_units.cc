@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <memory>
 #include "crmd/admin/machines/init_script.h"
-#include "crmd/admin/machines/unit_files.h"
 #include "crmd/admin/machines/unit_survey.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
 #include "lib/model/agent_traits.h"
 #include "lib/ocf/unit_name.h"
@@ -64,6 +64,17 @@ UnitNames managed_units(xml::Element element) {
     if (!child.is("bundle") && !child.is("status")) units.merge(managed_units(child));
   }
   return units;
+}
+
+base::Result<std::vector<FileInfo>> links_of_unit(Machine& node, const std::string& unit) {
+  std::vector<FileInfo> links;
+  for (const std::string& path : observer::administrators_unit_paths(unit)) {
+    auto found = node.list(path, Depth::kItself);
+    if (!found) return found;
+    if (!found->empty() && found->front().kind == FileInfo::Kind::kLink)
+      links.push_back(found->front());
+  }
+  return links;
 }
 
 Step disable_step(Machine& machine, const std::string& unit) {

@@ -2,7 +2,7 @@
 
 #include "crmd/admin/machines/machine.h"
 #include "crmd/admin/machines/runner.h"
-#include "crmd/survey/core/unit.h"
+#include "crmd/admin/machines/unit_survey.h"
 #include "lib/xml/element.h"
 
 /// The units of systemd that only the cluster may start.
@@ -13,6 +13,9 @@ UnitNames units_of_agent(const ocf::AgentName& agent);
 
 /// The same for all resources below an element of a CIB.
 UnitNames managed_units(xml::Element element);
+
+/// The symbolic links in /etc/systemd/system that have the name of the unit or of its template.
+base::Result<std::vector<FileInfo>> links_of_unit(Machine& node, const std::string& unit);
 
 /// Keeps a unit from starting at boot. Unlike `systemctl disable`, it keeps the link to a unit file
 /// that lies outside of systemd's folders.

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "crmd/admin/machines/machine.h"
-#include "crmd/survey/core/unit.h"
+#include "crmd/admin/machines/unit_survey.h"
 
 /// Units whose containers Docker can start again without the unit, and so without the cluster.
 namespace systole::crmd::machines {

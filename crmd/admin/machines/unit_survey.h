@@ -14,6 +14,9 @@
 /// `check`. It uses only systemctl and findmnt, so the node may have an earlier release.
 namespace systole::crmd::machines {
 
+using observer::Unit;
+using observer::UnitNames;
+
 class Machine;
 struct AgentRequest;
 

@@ -13,7 +13,6 @@ systole_library(crmd_admin_services
     first_start.cc
     kinds.cc
     large_file.cc
-    likely_data.cc
     mirror_directories.cc
     metadata_cache.cc
     needed_files.cc

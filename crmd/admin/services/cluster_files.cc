@@ -11,6 +11,7 @@
 #include "crmd/admin/machines/watched_paths.h"
 #include "crmd/admin/machines/witness_files.h"
 #include "crmd/admin/services/needed_files.h"
+#include "crmd/admin/services/settings_copy.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
@@ -84,14 +85,13 @@ constexpr std::string_view kInventoryPath = "/var/lib/systole/needed-paths";
 constexpr std::string_view kInventoryHeading = "systole-needed-paths 1\n";
 using Inventory = std::map<std::string, std::string>;
 
-base::Result<Inventory> take_inventory(machines::Machine& node, xml::Element configuration,
+base::Result<Inventory> take_inventory(machines::Machine& node, const NeededFiles& needed,
                                        const Roots& known) {
-  const auto needed = needed_files(node, configuration);
-  if (!needed) return needed.error();
   Inventory inventory;
-  for (const NeededFile& file : *needed) {
+  for (const NeededFile& file : needed) {
     const auto covers = [&](const std::string& root) { return machines::lies_in(file.path, root); };
     if (!file.is_copied || std::ranges::any_of(known, covers) ||
+        std::ranges::any_of(inventory, covers, &Inventory::value_type::first) ||
         file.path.find_first_of("\t\n") != std::string::npos)
       continue;
     const auto found = node.list(file.path, machines::Depth::kItself);
@@ -121,16 +121,27 @@ base::Result<Inventory> inventory_in(const StoredFiles& files) {
   return inventory;
 }
 
-/// The settings of packages that the node lacks. Their owners do not exist there.
-base::Result<Roots> roots_without_package(machines::Machine& node, const StoredFiles& files) {
+/// The settings of packages that the node lacks, and the services' files and folders whose owners
+/// it lacks.
+base::Result<Roots> unwritable_roots(machines::Machine& node, const StoredFiles& files,
+                                     machines::Runner& runner) {
   const auto inventory = inventory_in(files);
   if (!inventory) return inventory.error();
   Roots roots;
+  KnownAccounts accounts(node);
   for (const auto& [path, owner] : *inventory) {
-    if (owner.empty()) continue;
-    const auto found = node.list(owner, machines::Depth::kItself);
+    const auto found = owner.empty() ? std::vector<machines::FileInfo>(1)
+                                     : node.list(owner, machines::Depth::kItself);
     if (!found) return found.error();
     if (found->empty()) roots.insert(path);
+    for (const StoredFile& file : files) {
+      if (!machines::lies_in(path, file.info.path) || accounts.can_own(file.info) ||
+          !roots.insert(file.info.path).second)
+        continue;
+      runner.say(base::cat(node.name(), " does not get ", file.info.path,
+                           ", because it lacks the owner ", file.info.owner, ":", file.info.group,
+                           "."));
+    }
   }
   return roots;
 }
@@ -151,13 +162,16 @@ std::vector<std::string> data_directories(xml::Element configuration) {
   return found;
 }
 
-base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Element configuration) {
+base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Element configuration,
+                                             machines::Machine& own) {
   const auto conf = node.read(machines::kConfPath);
   const auto watched = conf ? machines::read_watched_paths(node) : conf.error();
   if (!watched) return watched.error();
   std::map<std::string, machines::FileInfo> found;
   Roots roots = roots_of(configuration, conf->value_or(""), *watched);
-  const auto inventory = take_inventory(node, configuration, roots);
+  auto needed = needed_files(node, configuration);
+  if (!needed && &node != &own) needed = needed_files(own, configuration);
+  const auto inventory = needed ? take_inventory(node, *needed, roots) : needed.error();
   if (!inventory) return inventory.error();
   for (const auto& entry : *inventory) roots.insert(entry.first);
   for (const std::string& root : roots) {
@@ -212,8 +226,9 @@ std::string content_of(const StoredFiles& files, std::string_view path) {
   return found == files.end() ? "" : found->content;
 }
 
-base::Result<StoredFiles> files_to_write(machines::Machine& node, const StoredFiles& files) {
-  auto skipped = roots_without_package(node, files);
+base::Result<StoredFiles> files_to_write(machines::Machine& node, const StoredFiles& files,
+                                         machines::Runner& runner) {
+  auto skipped = unwritable_roots(node, files, runner);
   if (!skipped) return skipped.error();
   skipped->insert({machines::kConfPath, std::string(kInventoryPath)});
   StoredFiles differing;

@@ -22,8 +22,10 @@ using StoredFiles = std::vector<StoredFile>;
 std::vector<std::string> data_directories(xml::Element configuration);
 
 /// Sorted by path, without the files in data_directories(), and with the folders above them.
-/// `configuration` is that of the CIB.
-base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Element configuration);
+/// `configuration` is that of the CIB. If the survey fails on `node`, that of `own` names the
+/// files.
+base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Element configuration,
+                                             machines::Machine& own);
 
 /// kUnsafe for the first of `files` that read_cluster_files() would not have returned.
 base::Result<void> check_cluster_files(const StoredFiles& files, xml::Element configuration);
@@ -32,7 +34,8 @@ base::Result<void> check_cluster_files(const StoredFiles& files, xml::Element co
 std::string content_of(const StoredFiles& files, std::string_view path);
 
 /// Those of `files` that the node lacks or has in another form, without corosync.conf.
-base::Result<StoredFiles> files_to_write(machines::Machine& node, const StoredFiles& files);
+base::Result<StoredFiles> files_to_write(machines::Machine& node, const StoredFiles& files,
+                                         machines::Runner& runner);
 
 base::Result<void> write_files(machines::Machine& node, const StoredFiles& files,
                                machines::Runner& runner);

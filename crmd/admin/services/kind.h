@@ -4,7 +4,6 @@
 #include <span>
 
 #include "crmd/admin/services/autostart.h"
-#include "crmd/admin/services/needed_files.h"
 #include "crmd/admin/services/node_work.h"
 #include "crmd/admin/services/service.h"
 #include "crmd/admin/services/words.h"
@@ -85,11 +84,6 @@ class Kind {
   /// Examines the nodes for the new and changed primitives of any change, also one in XML. It adds
   /// objections, and the steps after which only the cluster starts them. It changes no machine.
   virtual base::Result<void> take_over(const Takeover& /*takeover*/) const { return {}; }
-
-  /// What the member needs on each node. By default, these are the files that its parameters name.
-  virtual base::Result<NeededFiles> files(machines::Machine& /*node*/, const Member& member) const {
-    return files_in_parameters(member);
-  }
 
   /// For `check`, which knows the settings of units and mounts itself.
   virtual base::Result<std::vector<Autostart>> autostarts(machines::Machine& /*node*/,

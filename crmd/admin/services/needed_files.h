@@ -6,8 +6,7 @@
 #include "crmd/admin/machines/machine.h"
 #include "crmd/admin/services/service.h"
 
-/// The files that the definitions of resources name, for `backup`, `cluster add` and the advice of
-/// `sync`. The observer finds what a running program uses; see comparison.h.
+/// The files of the resources, for `backup`, `cluster add` and the advice of `sync`.
 namespace systole::crmd::services {
 
 /// A file or folder that a resource needs on each of its nodes. It need not exist.
@@ -23,15 +22,11 @@ struct NeededFile {
 };
 using NeededFiles = std::vector<NeededFile>;
 
-/// What the member's kind lists, as `node` knows it.
-base::Result<NeededFiles> needed_files(machines::Machine& node, const Member& member);
+/// The files that the member's parameters name, or that its agent reads.
+NeededFiles needed_files(const Member& member);
 
-/// The same for all resources and fence devices, without what lies in their mounts.
+/// The same for all resources and fence devices, and the settings and certificates that the survey
+/// of `node` finds for the programs. The files in the cluster's mounts are left out.
 base::Result<NeededFiles> needed_files(machines::Machine& node, xml::Element configuration);
-
-/// The paths among the member's parameters, without those that change while a service runs.
-NeededFiles files_in_parameters(const Member& member);
-
-std::string restart_command(const Member& member);
 
 }  // namespace systole::crmd::services

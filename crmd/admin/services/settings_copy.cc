@@ -1,7 +1,6 @@
 #include "crmd/admin/services/settings_copy.h"
 
 #include <algorithm>
-#include <map>
 #include <memory>
 
 #include "crmd/admin/machines/witness_files.h"
@@ -36,26 +35,6 @@ Paths package_defaults(Machine& node, const Paths& paths) {
   const std::vector<std::string_view> lines = base::split(listed, "\n");
   return {lines.begin(), lines.end()};
 }
-
-class KnownAccounts {
- public:
-  explicit KnownAccounts(Machine& node) : node_(node) {}
-
-  bool can_own(const FileInfo& file) {
-    return has("passwd", file.owner) && has("group", file.group);
-  }
-
- private:
-  bool has(const std::string& table, const std::string& name) {
-    if (name == "root" || base::parse_integer<std::uint32_t>(name)) return true;
-    const auto [entry, is_new] = answers_.try_emplace({table, name});
-    if (is_new) entry->second = node_.execute({{"getent", table, name}}).ok();
-    return entry->second;
-  }
-
-  Machine& node_;
-  std::map<std::pair<std::string, std::string>, bool> answers_;
-};
 
 std::string some_of(const Paths& paths) {
   constexpr std::size_t kMostNames = 8;

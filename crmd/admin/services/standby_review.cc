@@ -4,7 +4,6 @@
 
 #include "crmd/admin/services/candidates.h"
 #include "crmd/admin/services/comparison.h"
-#include "crmd/admin/services/likely_data.h"
 #include "crmd/admin/services/settings_copy.h"
 #include "crmd/survey/request.h"
 #include "lib/base/shell_quote.h"
@@ -33,11 +32,10 @@ class StandbyReview {
       takeover_.work.warnings.insert(base::cat("The standby of ", service_.name,
                                                " stays unknown, because ", found.unseen, "."));
     for (machines::Machine* standby : nodes_) {
-      if (standby != &source && may_copy && has_new_program_)
+      if (standby != &source && may_copy && service_.is_new)
         copy_settings(sort_differences(source, *standby, found.findings, cluster), found.findings);
     }
     std::erase_if(found.findings, [&](const NodeFinding& each) { return is_handled(each); });
-    if (has_new_program_) add_likely_data(source, cluster, found.findings);
     report(std::move(found.findings), source.name());
   }
 
@@ -46,8 +44,8 @@ class StandbyReview {
     const auto member =
         std::ranges::find(service_.members, candidate.member.id, &observer::Member::id);
     if (member == service_.members.end() || !member->is_program()) return;
-    has_new_program_ =
-        has_new_program_ ||
+    service_.is_new =
+        service_.is_new ||
         (!candidate.is_managed && !change::has_id(takeover_.preview.cib.root(), member->id));
     Origin own = takeover_.work.origins[member->id];
     origin_.running.merge(own.running);
@@ -120,22 +118,6 @@ class StandbyReview {
     });
   }
 
-  void add_likely_data(machines::Machine& source, const observer::ClusterFacts& cluster,
-                       std::vector<NodeFinding>& findings) const {
-    constexpr std::string_view kRule = model::readiness_rule::kDataOutside;
-    if (service_.names_of(observer::Member::Kind::kMount).empty()) return;
-    for (const std::string& directory : likely_data_directories(source, service_, cluster)) {
-      if (std::ranges::count(findings, directory, &NodeFinding::subject) > 0 ||
-          model::is_accepted(cluster.accepted, kRule, directory))
-        continue;
-      findings.push_back({{std::string(kRule), directory,
-                           base::cat(service_.name, " seems to keep data in ", directory,
-                                     ", which would stay on ", source.name()),
-                           "systole service change"},
-                          &source});
-    }
-  }
-
   /// Whether the kinds already object to this, or repair it.
   bool is_handled(const NodeFinding& finding) const {
     namespace rule = model::readiness_rule;
@@ -193,7 +175,6 @@ class StandbyReview {
   observer::Service service_;
   Origin origin_;  ///< of all its new programs
   std::vector<machines::Machine*> nodes_;
-  bool has_new_program_ = false;
 };
 
 }  // namespace

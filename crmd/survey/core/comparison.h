@@ -39,7 +39,14 @@ std::optional<model::ReadinessFinding> find_missing_owner(const NodePair& pair,
 
 /// Data that a service keeps on its node.
 struct LocalData {
-  enum class Kind : std::uint8_t { kDirectory, kFile, kVolume, kGuestDisk, kNamedAfterHost };
+  enum class Kind : std::uint8_t {
+    kDirectory,
+    kLikelyDirectory,
+    kFile,
+    kVolume,
+    kGuestDisk,
+    kNamedAfterHost
+  };
 
   Kind kind = Kind::kDirectory;
   std::string path;

@@ -181,6 +181,20 @@ bool is_certificate(std::string_view path) {
   return ends_with_any(path, ".cer .crt .jks .key .p12 .pem .pfx");
 }
 
+bool is_volatile(std::string_view path) {
+  return classify(path) == PathClass::kScratch || classify(path) == PathClass::kLog ||
+         ends_with_any(path, ".img .qcow2 .raw .state");
+}
+
+bool is_system_file(std::string_view path) {
+  return lies_in_any(path, "/bin /etc/pki/ca-trust /lib /lib64 /sbin /usr") &&
+         !lies_in(path, "/usr/local");
+}
+
+bool is_among_settings(std::string_view path) {
+  return lies_in_any(path, "/etc /root /usr/local/bin /usr/local/etc /usr/local/sbin");
+}
+
 std::string data_directory_of(std::string_view file, const std::vector<std::string>& mounts) {
   std::size_t end = folder_of(file).size();
   for (const std::string_view parent : base::split(kDataParents, " ")) {

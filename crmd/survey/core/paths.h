@@ -43,6 +43,12 @@ std::set<std::string> conventional_settings(const std::string& unit);
 std::set<std::string> administrators_unit_paths(const std::string& unit);
 
 bool is_certificate(std::string_view path);
+/// Whether a file that a parameter names changes while the service runs.
+bool is_volatile(std::string_view path);
+/// Whether only packages put files there.
+bool is_system_file(std::string_view path);
+/// A file elsewhere may be a service's data, which an old backup must not replace.
+bool is_among_settings(std::string_view path);
 
 /// The directory that should move to the mirror if a service writes `file`: "/var/lib/mysql" for
 /// "/var/lib/mysql/shop/orders.ibd". It is the file itself if every such directory belongs to the

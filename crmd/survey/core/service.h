@@ -39,6 +39,8 @@ struct Service {
   /// It runs on several nodes and has no standby, so only commands compare it.
   bool is_cloned = false;
   bool has_mirror = false;
+  /// The cluster is about to take a program over, so the observer has never watched it.
+  bool is_new = false;
 
   std::vector<std::string> names_of(Member::Kind kind) const {
     std::vector<std::string> names;

@@ -49,6 +49,10 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
       std::string(model::readiness_rule::kDataOutside), data.path,
       cat(service.name, " keeps data in ", data.path, ", which would stay on ", node), "", node};
   switch (data.kind) {
+    case LocalData::Kind::kLikelyDirectory:
+      finding.text =
+          cat(service.name, " seems to keep data in ", data.path, ", which would stay on ", node);
+      [[fallthrough]];
     case LocalData::Kind::kDirectory:
       if (!data.detail.empty()) finding.text += cat(" (such as ", name_of(data.detail), ")");
       finding.repair = move_command(service, mount, data.path);

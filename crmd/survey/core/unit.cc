@@ -5,7 +5,7 @@
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::machines {
+namespace systole::observer {
 namespace {
 
 constexpr std::chrono::seconds kUnitMargin{10};
@@ -110,4 +110,4 @@ std::optional<base::Milliseconds> Unit::needed_timeout(std::string_view operatio
   return std::min(*span * phases + kUnitMargin, kLongestUnitTimeout);
 }
 
-}  // namespace systole::crmd::machines
+}  // namespace systole::observer

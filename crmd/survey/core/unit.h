@@ -10,7 +10,7 @@
 
 #include "lib/base/duration.h"
 
-namespace systole::crmd::machines {
+namespace systole::observer {
 
 using UnitNames = std::set<std::string>;
 
@@ -48,4 +48,4 @@ class Unit {
   std::multimap<std::string, std::string, std::less<>> properties_;
 };
 
-}  // namespace systole::crmd::machines
+}  // namespace systole::observer

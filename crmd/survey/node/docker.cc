@@ -122,7 +122,7 @@ void describe_container_mount(Survey& survey, const DockerObject& container, con
   const auto status = survey.disk().status_of(real.path);
   const bool is_data =
       status && S_ISDIR(status->st_mode) && row[3] == "true" && !lies_in(row[4], "/etc");
-  if (!is_volume && !is_data) return description.files.add_settings(source);
+  if (!is_volume && !is_data) return description.files.add_mounted(source);
   if (!is_data || classify(row[4] + "/") != PathClass::kOrdinary ||
       (!is_volume && real.place != Disk::Place::kOwn) || list_folder(real.path, 1).empty())
     return;
@@ -221,7 +221,9 @@ void describe_project(Survey& survey, const Member& member, Caller caller,
   for (const std::string_view line : base::split(facts, "\n")) {
     const std::string_view key = line.substr(0, line.find(' '));
     const std::string value(base::trim(line.substr(key.size())));
-    if (key == "file" || key == "absent") description.files.add_settings(value);
+    if (key == "file" || key == "absent") description.files.add_mounted(value);
+    if (key == "file" && survey.summary_of(survey.disk().resolve(value).path) != nullptr)
+      description.files.keep(value);
     if (key == "unclear") needs.note_gap(value);
     if (!containers.empty()) continue;
     if (key == "medium") description.files.add_named(value);

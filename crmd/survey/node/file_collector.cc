@@ -52,6 +52,24 @@ std::string FileCollector::follow(const std::string& path) {
   return found.is_readable() ? found.path : "";
 }
 
+void FileCollector::keep(const std::string& path, bool even_unedited) {
+  Disk::Resolved found = survey_.disk().resolve(path);
+  if (is_system_file(found.path) && !even_unedited) return;
+  found.links.push_back(found.path);
+  for (const std::string& each : found.links) {
+    if (!is_system_file(each))
+      settings_.emplace(each, next_).first->second.is_kept_unedited |= even_unedited;
+  }
+}
+
+void FileCollector::keep_if_setting(const std::string& path) {
+  const std::string real = survey_.disk().resolve(path).path;
+  const Contents::Summary* summary = survey_.summary_of(real);
+  if (summary != nullptr &&
+      (is_certificate(path) || (summary->is_settings && is_among_settings(real))))
+    keep(path);
+}
+
 void FileCollector::add_read(const std::string& path, const std::string& reader) {
   if (classify(path) == PathClass::kTable) {
     // This entry only tells the next serving node that the service reads the table.
@@ -61,10 +79,16 @@ void FileCollector::add_read(const std::string& path, const std::string& reader)
   File* file = add_entry(path);
   if (file == nullptr) return;
   file->reader = reader;
+  if (is_certificate(path)) keep(path);
   if (!lies_in_any(path, "/usr/lib /usr/share")) add_mentions(path, true);
 }
 
 void FileCollector::add_settings(const std::string& path) {
+  keep(path, true);
+  add_mounted(path);
+}
+
+void FileCollector::add_mounted(const std::string& path) {
   if (!path.starts_with('/') || classify(path) != PathClass::kOrdinary) return;
   const std::string real = follow(path);
   if (real == path && !survey_.disk().status_of(path)) {
@@ -83,6 +107,7 @@ void FileCollector::add_named(const std::string& path) {
   const bool is_new = !inventory_.files.contains(real);
   File* file = add_entry(real);
   if (file != nullptr && file->type == File::Type::kFolder) named_folders_.insert(real);
+  if (file != nullptr) keep_if_setting(path);
   if (file == nullptr || !is_new) return;
   if (file->type == File::Type::kFolder) file->owner = file->mode = "";
   add_mentions(real, true);
@@ -140,6 +165,7 @@ void FileCollector::add_application_folders(const std::set<std::string>& folders
 void FileCollector::add_tree(const std::string& path, Tree tree) {
   File* file = add_entry(path, tree == Tree::kDemanded);
   if (file == nullptr || !walked_.insert(path).second) return;
+  if (tree == Tree::kSettings) keep_if_setting(path);
   if (file->type == File::Type::kFile && tree == Tree::kSettings) add_mentions(path, false);
   if (file->type == File::Type::kLink) {
     const std::string real = follow(path);

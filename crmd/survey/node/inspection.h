@@ -13,12 +13,20 @@ enum class Caller : std::uint8_t {
   kCommand,  ///< it may ask about a service that does not run
 };
 
+/// What this node prints for a verb of request.h. It reads the daemon's memory, but never writes
+/// it. `address` is the node's own, or empty if that is unknown.
+base::Result<std::string> answer(std::string_view verb, std::string_view input,
+                                 const std::string& address);
+
 /// Whether it has units or agents, whose processes use the files and accounts of the node.
 bool has_watched_members(const Service& service);
 
 /// What the service needs on this node. Adds the open files to `memory`, and removes those that
 /// are gone.
 Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory);
+
+/// Appends the rows that follow kSettingsHeading. The service need not run.
+void append_settings(Survey& survey, const Service& service, Memory& memory, std::string& rows);
 
 /// The serving node's entry in a report.
 inline model::ServiceReadiness own_readiness(const Profile& profile) {

@@ -6,6 +6,7 @@
 
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/node/engines.h"
+#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/xml/document.h"
 #include "lib/xml/xpath.h"
@@ -191,6 +192,9 @@ void describe_guest(Survey& survey, const Member& member, Description& descripti
         base::cat(member.name, " is not defined on ", survey.node().name));
   const xml::Element guest = defined->root();
   if (!member.is_recorded) description.needs.guests[member.name] = definition_digest(survey, guest);
+  const std::string file = base::cat("/etc/libvirt/qemu/", member.name, ".xml");
+  description.files.set_reload("virsh define " + base::shell_quote(file), "/etc/libvirt/qemu");
+  description.files.keep(file);
   describe_facilities(member.name, guest, description.needs);
   // Only the state of a running guest has the backing files.
   const auto running = read_guest(survey, "/run", member.name);

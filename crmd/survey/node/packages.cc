@@ -113,18 +113,21 @@ std::string Packages::package_of(const std::string& path, const std::string& md5
                                                                                     : owner->second;
 }
 
-const std::set<std::string>& Packages::settings_beside(const std::string& path) {
-  const std::string name = package_of(path);
-  const auto [known, is_new] = settings_.try_emplace(name);
-  if (!is_new || name.empty()) return known->second;
+const std::set<std::string>& Packages::settings_beside(const std::string& path, Queries& queries) {
+  const auto [known, is_new] = settings_.try_emplace(path);
+  std::string files;
+  if (installed_.empty() && is_system_file(path))
+    files = queries.ask({{"rpm", "--query", "--list", "--file", path}, std::chrono::hours(1)})
+                .value_or("");
+  const std::string name = is_new ? package_of(path) : "";
   for (const auto& each : installed_) {
-    if (each.second.source != installed_.at(name).source) continue;
-    std::ifstream list(each.second.list);
-    for (std::string line; std::getline(list, line);) {
-      const std::vector<std::string_view> parts = base::split(line, "/");
-      if (parts.size() > 1 && parts[0] == "etc" && !is_machine_entry(parts[1]))
-        known->second.insert(base::cat("/etc/", parts[1]));
-    }
+    if (!name.empty() && each.second.source == installed_.at(name).source)
+      files += read_text(each.second.list);
+  }
+  for (const std::string_view line : base::split(files, "\n")) {
+    const std::vector<std::string_view> parts = base::split(line, "/");
+    if (parts.size() > 1 && parts[0] == "etc" && !is_machine_entry(parts[1]))
+      known->second.insert(base::cat("/etc/", parts[1]));
   }
   return known->second;
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "crmd/survey/core/profile.h"
+#include "crmd/survey/node/queries.h"
 
 namespace systole::observer {
 
@@ -28,7 +29,8 @@ class Packages {
   std::string package_of(const std::string& path, const std::string& md5 = "") const;
   /// The entries of /etc in which the packages have files that were built together with that of
   /// `path`. The settings are often in another package than the unit, as with samba-common.
-  const std::set<std::string>& settings_beside(const std::string& path);
+  /// Without dpkg, RPM is asked for the one package.
+  const std::set<std::string>& settings_beside(const std::string& path, Queries& queries);
 
  private:
   struct Entry {
@@ -45,7 +47,7 @@ class Packages {
   std::map<std::string, Entry> installed_;
   std::map<std::string, std::string> shipped_md5_;          ///< by path
   std::map<std::string, std::string, std::less<>> owners_;  ///< by path; empty for none
-  std::map<std::string, std::set<std::string>> settings_;   ///< by package
+  std::map<std::string, std::set<std::string>> settings_;   ///< by path
 };
 
 }  // namespace systole::observer

@@ -5,11 +5,14 @@
 #include "crmd/survey/node/host_name.h"
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/owners.h"
+#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
+#include "lib/model/rows.h"
 
 namespace systole::observer {
 namespace {
 
+constexpr const char* kReloadUnits = "systemctl daemon-reload";
 /// The children of these programs have another control group or another root.
 constexpr std::string_view kLaunchers =
     "conmon containerd ctr docker docker-compose dockerd incus libvirtd lxc lxc-start machinectl "
@@ -67,6 +70,7 @@ class Profiler {
     for (const std::string& path : service_.paths) files_.add_demanded(path);
     for (const Member& member : service_.members) describe_member(member, caller);
     describe_usage();
+    if (service_.is_new) guess_data();
     files_.add_applications();
     survey_.add_packages(profile_.needs);
     describe_accounts();
@@ -75,14 +79,28 @@ class Profiler {
     return std::move(profile_);
   }
 
+  void append_settings(std::string& rows) && {
+    for (const Member& member : service_.members) describe_member(member, Caller::kCommand);
+    describe_usage();
+    survey_.add_packages(profile_.needs);
+    for (const auto& [path, each] : files_.settings()) {
+      if (classify(path) == PathClass::kOrdinary &&
+          survey_.disk().place_of(path) <= Disk::Place::kBorrowed &&
+          (each.is_kept_unedited || profile_.needs.files[path].package.empty()))
+        model::append_row({path, each.reload, each.installed_with}, rows);
+    }
+  }
+
  private:
   void describe_member(const Member& member, Caller caller) {
+    files_.set_reload(kReloadUnits);
     for (const std::string& name : survey_.required_units(member)) {
       const Unit& unit = survey_.unit(name);
       const std::string file = survey_.disk().resolve(unit.value("FragmentPath")).path;
       profile_.needs.programs.emplace(name, Program{member.id, unit.value("LoadState"), file});
       files_.add_named(file);
     }
+    files_.set_reload("systole restart " + member.id);
     switch (member.kind) {
       case Member::Kind::kUnit:
         for (const std::string& name : survey_.owners_of(member)) describe_unit(member, name);
@@ -112,14 +130,20 @@ class Profiler {
                                         ", where the observer cannot see them"));
     if (name == survey_.unit(member.name).id())
       profile_.needs.programs[member.name] = {member.id, unit.value("LoadState"), file};
+    files_.set_reload(kReloadUnits);
+    files_.add_named(source);
+    files_.keep(source);
     for (const std::string& path : administrators_unit_paths(name)) {
       files_.add_settings(path);
       files_.add_settings(path + ".d");
     }
-    add_settings_of(name, file);
+    const std::string restart = "systole restart " + member.id;
+    add_settings_of(
+        name, file,
+        unit.value("CanReload") == "yes" ? "systemctl reload " + base::shell_quote(name) : restart);
+    files_.set_reload(restart, is_system_file(file) ? file : "");
     for (const std::string& entry : unit.values("EnvironmentFiles"))
       files_.add_settings(entry.substr(0, entry.rfind(" (")));
-    files_.add_named(source);
     for (const std::string_view property :
          base::split("ExecStart ExecStartPre ExecStartPost ExecStop WorkingDirectory", " ")) {
       for (const std::string& path : mentioned_paths(base::join(unit.values(property), "\n")))
@@ -133,7 +157,7 @@ class Profiler {
     for (const std::string& each : unit.related("CacheDirectory"))
       made_by_systemd_.push_back("/var/cache/" + each);
     for (const std::string& each : unit.related("StateDirectory"))
-      made_by_systemd_.push_back("/var/lib/" + each);
+      usual_data_.insert(made_by_systemd_.emplace_back("/var/lib/" + each));
     // systemd fails the start if one of these is missing, unless it begins with "-".
     for (const std::string& each : unit.related("ReadWritePaths WorkingDirectory")) {
       if (lies_in_any(each, "/home /opt /srv /var/cache /var/lib /var/log /var/spool"))
@@ -142,11 +166,45 @@ class Profiler {
     if (const auto user = survey_.accounts().id_of(unit.value("User"))) sample_.users.insert(*user);
   }
 
-  void add_settings_of(const std::string& name, const std::string& definition) {
-    survey_.packages().look_up({definition});
-    for (const std::string& path : survey_.packages().settings_beside(definition))
+  void add_settings_of(const std::string& name, const std::string& definition,
+                       const std::string& reload) {
+    Packages& packages = survey_.packages();
+    packages.look_up({definition});
+    std::set<std::string> paths = packages.settings_beside(definition, survey_.queries());
+    paths.merge(conventional_settings(name));
+    const bool is_packaged = is_system_file(definition) || !packages.package_of(definition).empty();
+    files_.set_reload(reload, is_packaged ? definition : "");
+    for (const std::string& path : paths) {
       files_.add_settings(path);
-    for (const std::string& path : conventional_settings(name)) files_.add_settings(path);
+      if (folder_of(path) == "/etc")
+        usual_data_.insert(
+            {base::cat("/var/lib/", name_of(path)), base::cat("/var/spool/", name_of(path))});
+    }
+  }
+
+  /// Many programs have no file open while they are idle, so convention must stand in for a watch.
+  void guess_data() {
+    for (const std::string& each : usual_data_) {
+      const std::string path = survey_.disk().resolve(each).path;
+      const auto is_inside = [&](const std::string& mount) { return lies_in(mount, path); };
+      std::size_t budget = 500;
+      if (std::ranges::none_of(survey_.cluster().mounts, is_inside) &&
+          std::ranges::count(description_.local_data, path, &LocalData::path) == 0 &&
+          has_data(path, budget))
+        description_.local_data.push_back({LocalData::Kind::kLikelyDirectory, path});
+    }
+  }
+
+  bool has_data(const std::string& path, std::size_t& budget) {
+    const auto status = budget > 0 ? survey_.disk().status_of(path) : std::nullopt;
+    const bool is_folder = status && S_ISDIR(status->st_mode);
+    if (!status || classify(is_folder ? path + "/" : path) != PathClass::kOrdinary) return false;
+    --budget;
+    if (!is_folder) return S_ISREG(status->st_mode) && status->st_size > 0;
+    // A queue is empty most of the time.
+    return lies_in(path, "/var/spool") ||
+           std::ranges::any_of(list_folder(path, budget),
+                               [&](const std::string& each) { return has_data(each, budget); });
   }
 
   void describe_agent(const Member& member) {
@@ -155,16 +213,13 @@ class Profiler {
         member.id, survey_.disk().status_of(file) ? "loaded" : "not-found", file};
     files_.add_named(member.name);
     if (lies_in(member.name, "/etc/init.d"))
-      add_settings_of(std::string(name_of(member.name)), file);
+      add_settings_of(std::string(name_of(member.name)), file, "systole restart " + member.id);
     for (const std::string& path : member.files) {
       const bool is_settings = lies_in(path, "/etc") && survey_.summary_of(path) != nullptr;
       if (is_settings) files_.add_settings(path);
-      // A folder or a file of this kind holds the service's data, and need not exist before it
-      // starts.
-      const bool is_data = path.ends_with(".state") || path.ends_with(".img") ||
-                           path.ends_with(".qcow2") || path.ends_with(".raw");
+      // A folder or a volatile file holds the service's data, and need not exist before it starts.
       const auto status = survey_.disk().status_of(survey_.disk().resolve(path).path);
-      if (!is_data && status && S_ISREG(status->st_mode)) files_.add_named(path);
+      if (!is_volatile(path) && status && S_ISREG(status->st_mode)) files_.add_named(path);
     }
     // Its program runs elsewhere, as in a container, or has cleared its environment.
     if (survey_.processes_of(member.id).empty() || !find_launcher(survey_, member.id).empty())
@@ -173,6 +228,7 @@ class Profiler {
 
   void describe_usage() {
     const Usage& usage = memory_.usage;
+    files_.set_reload("systole restart " + service_.name);
     for (const bool is_system : {true, false}) {
       for (const auto& [path, reader] : usage.read) {
         // Each instance of a clone has data of its own, which a replica may only be reading.
@@ -295,6 +351,7 @@ class Profiler {
   Profile profile_;
   FileCollector files_;
   Description description_;
+  std::set<std::string> usual_data_;  ///< such as /var/lib/redis for /etc/redis
   std::vector<std::string> made_by_systemd_ = {"/var/lib/private", "/var/log/private"};
 };
 
@@ -314,6 +371,10 @@ void forget_obsolete(Survey& survey, const Service& service, Usage& usage) {
              std::ranges::count(service.members, each.second, &Member::id) == 0;
     });
   }
+}
+
+void append_settings(Survey& survey, const Service& service, Memory& memory, std::string& rows) {
+  Profiler(survey, service, memory, {}).append_settings(rows);
 }
 
 Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory) {

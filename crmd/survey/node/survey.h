@@ -17,8 +17,6 @@
 
 namespace systole::observer {
 
-using crmd::machines::Unit;
-
 /// What outlasts a survey, to make the next one cheap.
 struct Caches {
   Contents contents;

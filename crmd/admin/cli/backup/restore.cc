@@ -210,7 +210,7 @@ class Restoration {
     if (auto kept = keep_newer_key(); !kept) return kept;
     for (std::size_t i = 0; i < machines_.size(); ++i) {
       const NewNode& machine = machines_[i];
-      auto files = services::files_to_write(*machine.session, backup_.nodes[i].files);
+      auto files = services::files_to_write(*machine.session, backup_.nodes[i].files, runner_);
       if (!files) return files.error();
       // The disk of a mirror may have been replaced since the backup.
       std::erase_if(*files, [&](const services::StoredFile& file) {

@@ -84,12 +84,9 @@ base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& quest
   return {};
 }
 
-base::Result<void> ask_needed_paths(machines::Machine& node, const NodeQuestions& questions,
-                                    Paths& paths) {
+void add_needed_paths(const NodeQuestions& questions, Paths& paths) {
   for (const services::Member& member : questions.members) {
-    const auto files = services::needed_files(node, member);
-    if (!files) return files.error();
-    for (const services::NeededFile& file : *files) {
+    for (const services::NeededFile& file : services::needed_files(member)) {
       const auto contains = [&](const std::string& folder) {
         return machines::lies_in(file.path, folder);
       };
@@ -97,7 +94,6 @@ base::Result<void> ask_needed_paths(machines::Machine& node, const NodeQuestions
         paths[file.path] = std::max(paths[file.path], file.depth);
     }
   }
-  return {};
 }
 
 base::Result<void> ask_engines(machines::Machine& node, const NodeQuestions& questions,
@@ -126,7 +122,7 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
   NodeAnswers answers{.asked = questions.paths};
   if (auto asked = ask_agents(node, questions, answers); !asked) return asked.error();
   if (auto asked = ask_units(node, questions, answers); !asked) return asked.error();
-  if (auto asked = ask_needed_paths(node, questions, answers.asked); !asked) return asked.error();
+  add_needed_paths(questions, answers.asked);
   if (auto asked = ask_engines(node, questions, answers); !asked) return asked.error();
   for (const auto& [path, depth] : answers.asked) {
     const auto files = node.list(path, machines::Depth::kItself);

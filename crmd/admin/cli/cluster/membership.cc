@@ -123,15 +123,16 @@ Result<void> check_sbd_installed(Machine& member, Machine& newcomer) {
 /// corosync.conf is left out, and so is a file that names the member.
 Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Runner& runner) {
   const auto cib = machines::read_own_cib(member);
-  auto files = cib ? services::read_cluster_files(member, cib->root().first_child("configuration"))
-                   : cib.error();
+  auto files =
+      cib ? services::read_cluster_files(member, cib->root().first_child("configuration"), member)
+          : cib.error();
   if (!files) return files.error();
   std::erase_if(*files, [&](const services::StoredFile& file) {
     if (cat("\n", file.content).find("\nPCMK_node_name=") == std::string::npos) return false;
     runner.say(cat(file.info.path, " is not copied, because it names ", member.name(), "."));
     return true;
   });
-  const auto differing = services::files_to_write(newcomer, *files);
+  const auto differing = services::files_to_write(newcomer, *files, runner);
   auto done = differing ? services::write_files(newcomer, *differing, runner) : differing.error();
   if (done)
     done =

@@ -282,14 +282,6 @@ class BalancerKind final : public Kind {
     put_colocation(configuration, group, primitive.parent(), "INFINITY");
     put_order(configuration, group, primitive.parent());
   }
-
-  base::Result<NeededFiles> files(machines::Machine& /*node*/,
-                                  const Member& member) const override {
-    // That parameter is the path of a URL.
-    Member director = member;
-    director.parameters.erase("check_path");
-    return files_in_parameters(director);
-  }
 };
 
 }  // namespace

@@ -84,18 +84,6 @@ class ComposeKind final : public EngineKind {
     return {};
   }
 
-  base::Result<NeededFiles> files(machines::Machine& node, const Member& member) const override {
-    const auto survey = survey_engine(node, member);
-    if (!survey) return survey.error();
-    std::set<std::string> paths = values_on_any({*survey}, "file");
-    if (member.identity().starts_with('/')) paths.insert(member.identity());
-    NeededFiles needed;
-    needed.reserve(paths.size());
-    for (const std::string& path : paths)
-      needed.push_back({.path = path, .reload = restart_command(member)});
-    return needed;
-  }
-
   base::Result<machines::Steps> run_without_cluster(machines::Machine& node,
                                                     const Member& member) const override {
     return machines::Steps{

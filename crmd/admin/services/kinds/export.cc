@@ -106,14 +106,6 @@ class ExportKind final : public Kind {
     });
     return {};
   }
-
-  base::Result<NeededFiles> files(machines::Machine& /*node*/,
-                                  const Member& member) const override {
-    NeededFiles found;
-    for (const char* path : {"/etc/nfs.conf", "/etc/nfs.conf.d", "/etc/idmapd.conf"})
-      found.push_back({path, machines::Depth::kTree, restart_command(member)});
-    return found;
-  }
 };
 
 }  // namespace

@@ -244,14 +244,6 @@ class MirrorKind final : public Kind {
     add_promotion_operations(configuration, primitive);
     mirrors::allow_time_for_check(group);
   }
-
-  base::Result<NeededFiles> files(machines::Machine& /*node*/,
-                                  const Member& member) const override {
-    NeededFiles found = files_in_parameters(member);
-    found.push_back({mirrors::resource_path(member.identity()), machines::Depth::kItself,
-                     "drbdadm adjust " + member.identity()});
-    return found;
-  }
 };
 
 }  // namespace

@@ -79,11 +79,6 @@ class MountKind final : public Kind {
     return {};
   }
 
-  base::Result<NeededFiles> files(machines::Machine& /*node*/,
-                                  const Member& /*member*/) const override {
-    return NeededFiles();
-  }
-
   base::Result<machines::Steps> run_without_cluster(machines::Machine& node,
                                                     const Member& member) const override {
     const std::string line = base::cat(member.parameter("device"), " ", member.identity(), " ",

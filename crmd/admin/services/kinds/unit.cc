@@ -4,10 +4,8 @@
 
 #include "crmd/admin/machines/managed_units.h"
 #include "crmd/admin/machines/unit_containers.h"
-#include "crmd/admin/machines/unit_files.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/unit_takeover.h"
-#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
 
@@ -191,28 +189,6 @@ class UnitKind final : public Kind {
         [&](machines::Machine& node, const Candidate& each) { return units.examine(node, each); });
     takeover.nodes.ask([&](machines::Machine& node) { return units.plan_steps(node); });
     return units.check_names();
-  }
-
-  base::Result<NeededFiles> files(machines::Machine& node, const Member& member) const override {
-    const std::string name = ocf::unit_name(member.agent.type);
-    const auto found = machines::find_unit_files(node, name);
-    if (!found) return found.error();
-    const std::string restart = restart_command(member);
-    NeededFiles needed;
-    const auto add = [&](const std::set<std::string>& paths, const std::string& reload,
-                         const std::string& owner) {
-      for (const std::string& path : paths)
-        needed.push_back({.path = path,
-                          .depth = machines::Depth::kTree,
-                          .reload = reload,
-                          .installed_with = owner});
-    };
-    add(found->definition, "systemctl daemon-reload", "");
-    add(found->environment, restart, found->packaged_unit);
-    add(found->settings,
-        found->can_reload ? "systemctl reload " + base::shell_quote(name) : restart,
-        found->packaged_unit);
-    return needed;
   }
 
   base::Result<machines::Steps> run_without_cluster(machines::Machine& node,

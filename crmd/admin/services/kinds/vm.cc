@@ -7,7 +7,6 @@
 #include "crmd/admin/services/engine.h"
 #include "crmd/admin/services/guest_definition.h"
 #include "lib/base/cib_duration.h"
-#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
@@ -163,14 +162,6 @@ class VmKind final : public EngineKind {
       operation.set_attribute("interval", "0s");
       operation.set_attribute("timeout", base::cib_duration(*action.timeout));
     }
-  }
-
-  base::Result<NeededFiles> files(machines::Machine& /*node*/,
-                                  const Member& member) const override {
-    const std::string path = base::cat("/etc/libvirt/qemu/", member.identity(), ".xml");
-    return NeededFiles{{.path = path,
-                        .reload = "virsh define " + base::shell_quote(path),
-                        .installed_with = "/etc/libvirt/qemu"}};
   }
 
   base::Result<machines::Steps> run_without_cluster(machines::Machine& node,

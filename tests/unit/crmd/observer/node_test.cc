@@ -296,7 +296,8 @@ TEST_F(ObservedNode, KnowsThePackageOfAFile_UnlessItWasEdited) {
   Packages packages("/opt");
   packages.refresh();
   packages.look_up({"/usr/lib/app.service", "/etc/app/a"});
-  EXPECT_THAT(packages.settings_beside("/usr/lib/app.service"), testing::ElementsAre("/etc/app"));
+  EXPECT_THAT(packages.settings_beside("/usr/lib/app.service", caches.queries),
+              testing::ElementsAre("/etc/app"));
   EXPECT_EQ(packages.package_of("/etc/app/a", base::md5_hex("a")), "common");
   EXPECT_EQ(packages.package_of("/etc/app/a", base::md5_hex("b")), "");
   EXPECT_FALSE(packages.find("old"));

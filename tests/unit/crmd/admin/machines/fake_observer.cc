@@ -6,6 +6,7 @@
 #include "crmd/survey/request.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "lib/model/rows.h"
 #include "tests/unit/crmd/admin/machines/fake_world.h"
 
 namespace systole::crmd::fake {
@@ -42,6 +43,13 @@ machines::JobResult fake_observer(const Process& process) {
       if (process.host.text(std::string(path)) == "as packaged") paths += base::cat(path, "\n");
     }
     return printed(paths);
+  }
+  if (process.has("settings")) {
+    std::string rows(observer::kSettingsHeading);
+    const std::string paths = "/etc/nginx " + process.host.recall("used paths");
+    for (const std::string_view path : base::split(paths, " "))
+      model::append_row({path, "systole restart web"}, rows);
+    return printed(rows);
   }
   const auto request = observer::parse_request(process.input);
   if (!request) return exited(65);
