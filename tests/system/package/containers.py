@@ -324,6 +324,59 @@ def replaced_volume(site: rack.Rack) -> None:
     expect_exit(second, f"{agent} stop && cat /srv/store/*declared/log /srv/store/*.replaced/log", 0, "newest\nlocal\nmoved")
 
 
+def other_files(site: rack.Rack) -> None:
+    """The cluster runs the files that Compose reads in the directory, and compares those that they include."""
+    first, second = site.nodes
+    main = ("services:\n  mode: {image: localhost/app, command: /busybox sleep 9876, stop_grace_period: 1s, network_mode: none,\n"
+            "         environment: {SIGN: '='}}\n")
+    extra = "services:\n  mode:\n    env_file:\n      - ${VALUES:-conf/values}\n"
+    cases = {"stem": {"docker-compose.override.yml": extra},
+             "listed": {"live.yaml": extra, "compose.override.yaml": "services: {mode: {environment: {MODE: unused}}}",
+                        ".env": "COMPOSE_FILE='compose.yaml:live.yaml'\n"},
+             "second": {"base.yaml": extra, ".env": "COMPOSE_FILE=base.yaml:compose.yaml\n"}}
+    for name, files in cases.items():
+        for node in site.nodes:
+            for path, text in {"compose.yaml": main, "conf/values": f"MODE={name}\n", **files}.items():
+                write(node.root, f"/srv/{name}/{path}", text)
+    expect_exit(first, f"{ADD} second --compose /srv/second/compose.yaml", 3, "does not read the same project")
+    for name in ("stem", "listed"):
+        expect_exit(first, f"{ADD} {name} --compose /srv/{name}/compose.yaml --prefer node1", 0)
+        scenarios.expect(first.output(f"docker exec {container('mode')} /busybox sh -c 'echo $MODE'"), name, "the variable")
+        write(second.root, f"/srv/{name}/conf/values", "MODE=other\n")
+        write(second.root, f"/srv/{name}/compose.override.yml", "services: {}\n")
+        assert {f"file-differs:/srv/{name}/{path}" for path in ("conf/values", "compose.override.yml")} <= findings(first)
+        if name == "listed":
+            second.run("rm /srv/listed/compose.override.yml && systole sync listed --yes")
+            engines.await_standby(first, name, "ready")
+            for node in site.nodes:
+                write(node.root, "/srv/listed/.env", cases["second"][".env"])
+            engines.await_standby(first, name, "unknown", "does not read the same project")
+        expect_exit(first, f"systole service remove {name} {FORCED}", 0)
+
+
+def hidden_programs(site: rack.Rack) -> None:
+    """The observer cannot see what these units run, however they start it."""
+    first = site.nodes[0]
+    run = "/usr/bin/docker run --rm --init --network none --volume rows:/rows"
+    script = "Type=oneshot\nRemainAfterExit=yes\nExecStart=/usr/local/bin/"
+    units = {"direct": (f"ExecStart={run} localhost/app /busybox sleep 8765", "docker"),
+             "wrapped": ("ExecStart=/usr/local/bin/wrapped", "docker"),
+             "detached": (f"{script}detached\nExecStop=/usr/bin/docker stop detached", "docker"),
+             "session": (f"{script}session", "a login session")}
+    for node in site.nodes:
+        write(node.root, "/usr/local/bin/wrapped", f"#!/bin/sh\nexec {run} localhost/app /busybox sleep 8765\n")
+        write(node.root, "/usr/local/bin/detached", f"#!/bin/sh\n{run} -d --name detached localhost/app /busybox sleep 8765\n")
+        write(node.root, "/usr/local/bin/session", "#!/bin/sh\nsu - root -c true\n")
+        for name, (settings, _) in units.items():
+            write(node.root, f"/etc/systemd/system/{name}.service", f"[Service]\n{settings}\n")
+        node.run("cd /usr/local/bin && chmod +x wrapped detached session && systemctl daemon-reload")
+    for name in units:
+        expect_exit(first, f"{ADD} {name} --unit {name}", 0, f"The standby of {name} stays unknown")
+    for name, (_, launcher) in units.items():
+        engines.await_standby(first, name, "unknown", f"through {launcher}")
+        expect_exit(first, f"systole service remove {name} {FORCED}", 0)
+
+
 def set_up(site: rack.Rack) -> None:
     """An image on each node, and a container that is not the cluster's."""
     for node in site.nodes:
@@ -336,5 +389,6 @@ def run_projects(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
         for part in (set_up, without_engine, objections, take_over, failures, side_faults, unmanaged, housekeeping, power,
-                     on_mount, different_containers, volumes, volumes_of_release_5, replaced_volume):
+                     other_files, hidden_programs, on_mount, different_containers, volumes, volumes_of_release_5,
+                     replaced_volume):
             part(site)

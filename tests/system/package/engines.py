@@ -1,5 +1,6 @@
 """What the tests of Docker and of libvirt have in common."""
 
+import json
 import shutil
 
 from tests.harness import rack
@@ -36,6 +37,17 @@ def processes(node: machines.Machine, pattern: str) -> list[str]:
 def settle(node: machines.Machine) -> None:
     """Waits until the cluster has nothing left to do."""
     node.run("crm_resource --wait --timeout 300s")
+
+
+def await_standby(node: machines.Machine, name: str, standby: str, text: str = "") -> None:
+    """Waits until a service's standby has this state, and the reason or a problem has the text."""
+    def describe() -> str:
+        node.run("/usr/lib/pacemaker/systole-observer refresh && sleep 5")
+        status = json.loads(node.run("systole status --output-as=json", check=False).stdout)
+        service, = (each for each in status["services"] if each["name"] == name)
+        return f"{service['standby']}: {service['standby_reason']} {[each['message'] for each in status['problems']]}"
+
+    machines.wait_until(lambda: (found := describe()).startswith(f"{standby}:") and text in found, 240, describe)
 
 
 def expect_on(site: rack.Rack, pattern: str, *numbers: int) -> None:

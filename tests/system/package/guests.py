@@ -255,9 +255,27 @@ def snapshot_of_release_5(site: rack.Rack) -> None:
     expect_on(site, qemu("wiki"))
 
 
+def later_devices(site: rack.Rack) -> None:
+    """A guest gets a volume of a pool, and then a machine type that its standby lacks."""
+    first, second = site.nodes
+    define(first, "pooled")
+    expect_exit(first, f"{ADD} pooled --vm pooled --prefer node1", 0)
+    engines.await_standby(first, "pooled", "ready")
+    pool = "mkdir -p /var/lib/pool && virsh pool-create-as local dir --target /var/lib/pool"
+    write(first.root, "/root/disk.xml",
+          "<disk type='volume'><source pool='local' volume='data.img'/><target dev='vdb' bus='virtio'/></disk>")
+    first.run(f"{pool} && virsh vol-create-as local data.img 1M && virsh attach-device pooled /root/disk.xml --config")
+    engines.await_standby(first, "pooled", "not_ready", "keeps data in /var/lib/pool/data.img")
+    assert "guest-differs:/run/libvirt/storage/local.xml" in findings(first)
+    second.run(pool)
+    assert not [each for each in findings(first) if each.startswith("guest-differs")]
+    first.run("sed -i \"s/machine='[^']*'/machine='pc-q35-99'/\" /etc/libvirt/qemu/pooled.xml")
+    assert "guest-differs:pc-q35-99" in findings(first)
+
+
 def run_guests(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES, prepare) as site:
         for part in (set_up, by_force, objections, take_over, migrate, refused_migration, power, saved_in_maintenance, on_mount,
-                     newcomer, one_definition, added_again, snapshot_of_release_5):
+                     newcomer, one_definition, added_again, snapshot_of_release_5, later_devices):
             part(site)

@@ -133,13 +133,14 @@ def services_file(site: rack.Rack) -> None:
 
 
 def needed_files(site: rack.Rack) -> None:
-    """`check` compares and `backup` stores a template, its environment, a link's target and a package's settings."""
+    """`check` compares and `backup` stores a template, its environment, a link's target, settings and a certificate."""
     first = site.nodes[0]
     for node in site.nodes:
         node.root.file("/etc/systemd/system/till@.service").write_text(APP + "[Service]\nEnvironmentFile=/opt/%i.env\n")
-        node.run("echo A=1 >/opt/one.env")
+        node.run("echo CERTIFICATE=/etc/ssl/till.pem >/opt/one.env && echo 1 >/etc/ssl/till.pem")
     expect_exit(first, f"systole service add till --unit till@one {FORCED} && systole backup /root/all.tar.gz", 0)
-    paths = ("/etc/systemd/system/till@.service", "/opt/one.env", "/opt/shop.service", "/etc/nginx/mime.types")
+    paths = ("/etc/systemd/system/till@.service", "/opt/one.env", "/opt/shop.service", "/etc/nginx/mime.types",
+             "/etc/ssl/till.pem")
     first.run(f"md5sum {' '.join(paths)} >/root/sums; echo '#' | tee -a {' '.join(paths)}")
     expect_exit(first, "systole check || true", 0, *paths)
     expect_exit(first, f"systole restore /root/all.tar.gz {FORCED} && md5sum -c /root/sums", 0)

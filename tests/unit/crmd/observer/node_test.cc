@@ -16,8 +16,10 @@
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/memory_store.h"
 #include "crmd/survey/node/processes.h"
+#include "crmd/survey/request.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "lib/model/rows.h"
 #include "lib/process/unique_fd.h"
 
 namespace systole::observer {
@@ -57,6 +59,14 @@ class ObservedNode : public testing::Test {
     return subjects;
   }
 
+  /// The profile of a guest with these devices. /etc must be in memory.
+  Profile describe_guest(const std::string& devices) {
+    write("/etc/libvirt/qemu/g.xml",
+          "<domain type='qemu'><devices>" + devices + "</devices></domain>");
+    services[0].members = {{"m", Member::Kind::kGuest, "g", {}, true}};
+    return *parse_profile(to_text(describe()));
+  }
+
   Caches caches;
   OwnNode node{"a", "a", "key"};
   ClusterFacts cluster{.mounts = {"/opt/mirror"}};
@@ -90,6 +100,104 @@ TEST_F(ObservedNode, FollowsACertificateThroughItsLink) {
   fs::create_symlink("cert1.pem", "/opt/live/cert.pem");
   EXPECT_THAT(differences(profile),
               testing::ElementsAre("/opt/live/cert.pem", "/opt/live/cert2.pem"));
+}
+
+TEST_F(ObservedNode, ListsSettingsAndCertificatesForABackup_ButNoDataOrKeysOfTheNode) {
+  for (const char* path : {"/etc", "/var"}) ASSERT_EQ(mount_memory(path), 0);
+  write("/etc/init.d/web", "");
+  write("/etc/web/site.conf",
+        "cert /etc/live/cert.pem\nusers /etc/web-users\nroot /opt/site/index\n"
+        "key /etc/ssh/ssh_host_rsa_key\ncert /opt/mirror/own.pem\n");
+  for (const char* path :
+       {"/etc/archive/cert1.pem", "/etc/web-users", "/opt/site/index", "/opt/site/read.key",
+        "/etc/ssh/ssh_host_rsa_key", "/opt/mirror/own.pem", "/etc/nsswitch.conf"})
+    write(path, "1");
+  fs::create_directory("/etc/live");
+  fs::create_symlink("../archive/cert1.pem", "/etc/live/cert.pem");
+  MemoryStore store;
+  fs::create_directory("/var/lib");
+  for (const char* path : {"/opt/site/read.key", "/opt/site/index", "/etc/nsswitch.conf"})
+    store.of("web").usage.note(path, Access::kRead, "m");
+  store.save();
+  const Request request{
+      {"web", {{"m", Member::Kind::kAgent, "/etc/init.d/web"}}}, cluster, "a", "key"};
+  const std::string rows = answer("settings", to_text(request), "").value_or("");
+  std::vector<std::string> paths;
+  for (const std::string_view row : model::rows_after(kSettingsHeading, rows)) {
+    if (fs::exists(model::Row(row)[0])) paths.push_back(model::Row(row)[0]);
+  }
+  EXPECT_THAT(paths, testing::ElementsAre("/etc/archive/cert1.pem", "/etc/init.d/web",
+                                          "/etc/live/cert.pem", "/etc/web", "/etc/web-users",
+                                          "/etc/web/site.conf", "/opt/site/read.key"));
+}
+
+TEST_F(ObservedNode, GuessesTheDataOnlyOfAServiceThatWasNeverWatched) {
+  for (const char* path : {"/etc", "/var"}) ASSERT_EQ(mount_memory(path), 0);
+  services[0].members = {{"m", Member::Kind::kAgent, "/etc/init.d/web"},
+                         {"d", Member::Kind::kMount, "/opt/mirror"}};
+  services[0].is_new = true;
+  write("/var/lib/web/cache/page", "1");
+  EXPECT_THAT(describe().findings, testing::IsEmpty());
+  write("/var/lib/web/db/rows", "1");
+  EXPECT_THAT(describe().findings, testing::ElementsAre(testing::Field(
+                                       &model::ReadinessFinding::subject, "/var/lib/web")));
+  services[0].is_new = false;
+  EXPECT_THAT(describe().findings, testing::IsEmpty());
+}
+
+TEST_F(ObservedNode, ReportsEachKindOfLocalDiskOfAGuest) {
+  ASSERT_EQ(mount_memory("/etc"), 0);
+  const Profile profile = describe_guest(
+      "<disk type='file'><source file='/local.img'/></disk><disk type='block'><source "
+      "dev='/dev/vg/absent'/></disk>"
+      "<disk type='dir'><source dir='/fat'/></disk><filesystem type='mount'><source "
+      "dir='/share'/></filesystem>"
+      "<disk type='file'><source file='/opt/mirror/a.img'/></disk><disk type='file' "
+      "device='cdrom'><source/></disk>"
+      "<disk type='network'><source protocol='rbd' name='a'/></disk>");
+  std::vector<std::string> paths;
+  for (const auto& each : profile.findings) paths.push_back(each.subject);
+  EXPECT_THAT(paths, testing::ElementsAre("/local.img", "/dev/vg/absent", "/fat", "/share"));
+  EXPECT_EQ(profile.needs.gap, "");
+}
+
+TEST_F(ObservedNode, RequiresTheSecretsAndFiltersOfAGuest) {
+  ASSERT_EQ(mount_memory("/etc"), 0);
+  const Profile profile = describe_guest(
+      "<disk type='network'><source protocol='rbd'><auth><secret "
+      "uuid='1-2'/></auth></source></disk>"
+      "<interface type='user'><filterref filter='clean'/></interface>");
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/etc/libvirt/nwfilter/clean.xml", "1-2"));
+  write("/etc/libvirt/nwfilter/clean.xml", "");
+  write("/etc/libvirt/secrets/1-2.xml", "<secret><uuid>1-2</uuid></secret>");
+  EXPECT_THAT(differences(profile), testing::IsEmpty());
+}
+
+TEST_F(ObservedNode, LeavesTheStandbyUnknown_IfItCannotExamineAPartOfAGuest) {
+  ASSERT_EQ(mount_memory("/etc"), 0);
+  for (const auto& [devices, word] : std::map<std::string, std::string>{
+           {"<disk type='nvme'><source type='pci'/></disk>", "nvme"},
+           {"<disk type='volume'><source pool='absent' volume='a'/></disk>", "pool absent"},
+           {"<disk type='network'><source protocol='nbd'><host socket='/a'/></source></disk>",
+            "network"},
+           {"<disk type='file'><source file='/opt/in-memory.img'/></disk>", "/opt/in-memory.img"},
+           {"<hostdev type='usb'/>", "hostdev"},
+           {"<serial type='dev'/>", "serial"},
+           {"<future/>", "future"}}) {
+    const Profile profile = describe_guest(devices);
+    Survey survey(caches, node, cluster, services);
+    const model::ServiceReadiness readiness =
+        judge_standby(survey, services[0], profile, standby_memory);
+    EXPECT_FALSE(readiness.is_complete) << devices;
+    EXPECT_THAT(readiness.gap, testing::HasSubstr(word));
+  }
+}
+
+TEST(ObservedProfile, OfRelease6_StaysCompleteOrIncomplete) {
+  EXPECT_EQ(parse_profile("observer-profile,1 service,web,a,k,,,1")->needs.gap, "");
+  EXPECT_EQ(parse_profile("observer-profile,1 service,web,a,k")->needs.gap,
+            "the survey of a is incomplete");
+  EXPECT_EQ(to_text(Profile{"web", "a", "k"}), "observer-profile,1 service,web,a,k,,,1");
 }
 
 TEST_F(ObservedNode, ComparesAWholeApplication_WithoutItsLogsAndData) {

@@ -97,6 +97,24 @@ TEST_F(ClusterCommands, AddAndRemove) {
   expect_survives_faults(cat("cluster remove node3", kConsent));
 }
 
+TEST_F(ClusterCommands, AddAndBackupCarryWhatTheSurveyFinds) {
+  constexpr const char* kCertificate = "/etc/ssl/web.pem";
+  given_fenced_pair();
+  given(cat("service add web --unit nginx", kConsent));
+  for (const char* node : {"node1", "node2"}) {
+    host(node).put(kCertificate, "certificate");
+    host(node).memory["used paths"] = kCertificate;
+  }
+  given(kAddNode);
+  EXPECT_EQ(host("node3").text(kCertificate), "certificate");
+  host("node2").memory["no observer"] = "yes";
+  const std::string backup = file_with(given("backup saved.tar.gz").saved_file);
+  for (const char* node : {"node1", "node2"}) host(node).files.erase(kCertificate);
+  given(cat("restore ", backup, kConsent));
+  EXPECT_EQ(host("node1").text(kCertificate) + host("node2").text(kCertificate),
+            "certificatecertificate");
+}
+
 TEST_F(ClusterCommands, Links) {
   given(kCreate);
   expect_survives_faults(kAddLink);
