@@ -33,7 +33,7 @@ std::string describe(const Failure& failure) {
     case FailureKind::kNode:
       return base::cat(nodes, " fails");
     case FailureKind::kResource:
-      return base::cat(failure.resource, " fails on ", nodes);
+      return base::cat(failure.resource, " cannot run on ", nodes);
     case FailureKind::kFenceDevice:
       return base::cat(nodes, " and device ", failure.resource, " fail");
     case FailureKind::kQuorumDevice:

@@ -142,13 +142,13 @@ class WhatIfThreeNodes(WhatIfTest):
             # The broken state file looks like the predicted stop before a monitor has noticed it.
             count = self.lab.node("node3").run("crm_failcount --query --quiet --resource pinned --node node3").stdout
             return count.strip() == "INFINITY" and self.has_reacted(nodes)
-        effects = self.check("pinned fails on node3", lambda: self.break_resource("node3", "Dummy-pinned"), nodes, gave_up)
+        effects = self.check("pinned cannot run on node3", lambda: self.break_resource("node3", "Dummy-pinned"), nodes, gave_up)
         self.assertEqual(effects, {"pinned": "stops"})
         self.lab.node("node3").run("rm", f"{STATE}/Dummy-pinned.state")
         self.lab.node("node3").run("crm_resource", "--cleanup")
         self.wait_for_start()
         [host] = self.where("server")
-        effects = self.check(f"server fails on {host}", lambda: self.break_resource(host, "Dummy-server"), nodes)
+        effects = self.check(f"server cannot run on {host}", lambda: self.break_resource(host, "Dummy-server"), nodes)
         self.assertEqual(effects["server"], "moves")
         effects = self.check("node2 and node3 fail", lambda: [node.kill() for node in self.lab.nodes[1:]], ["node1"])
         self.assertEqual(set(effects.values()), {"stops"})

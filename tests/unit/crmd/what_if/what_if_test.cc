@@ -123,8 +123,8 @@ TEST(WhatIfNodes, ShrinksAClone_AndMovesItsPromotedRole) {
       .constraints = "<rsc_location id='l' rsc='c' role='Promoted' node='n1' score='9'/>"};
   EXPECT_EQ(site.after("n3 fails"), "shrinks: n1 n2");
   EXPECT_EQ(site.after("n1 fails"), "moves: n2 n3");
-  EXPECT_THAT(site.after("db:1 fails on n1") + site.after("db:0 fails on n1") +
-                  site.after("db:2 fails on n1"),
+  EXPECT_THAT(site.after("db:1 cannot run on n1") + site.after("db:0 cannot run on n1") +
+                  site.after("db:2 cannot run on n1"),
               HasSubstr("no monitor for the promoted role"));
 }
 
@@ -139,7 +139,7 @@ TEST(WhatIfNodes, RecoversTheResourcesOfARemoteNode) {
 }
 
 TEST(WhatIfResources, DependsOnTheRecoverySettings) {
-  const std::string failure = "web fails on n1";
+  const std::string failure = "web cannot run on n1";
   const auto on_fail = [](const std::string& value) {
     return primitive("web", "<operations><op id='m' name='monitor' interval='10s' on-fail='" +
                                 value + "'/></operations>");
@@ -163,7 +163,7 @@ TEST(WhatIfResources, CountsTheLossOfQuorum_WhenAFailureFencesItsNode) {
       .resources = primitive(
           "web",
           "<operations><op id='m' name='monitor' interval='10s' on-fail='fence'/></operations>")};
-  EXPECT_EQ(site.after("web fails on n1"), kNoQuorum);
+  EXPECT_EQ(site.after("web cannot run on n1"), kNoQuorum);
 }
 
 TEST(WhatIfFencing, NeedsAWorkingDeviceOnASurvivingNode) {
