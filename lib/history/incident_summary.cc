@@ -71,6 +71,7 @@ std::string hunk_text(const DiffHunk& hunk, const Layout& layout) {
 }
 
 std::string change_text(const ConfigurationChange& change, const Layout& layout) {
+  if (is_temporary(change)) return cat(author_of(change), " ran ", change.client);
   const std::string what = change.hunks.size() == 1 ? hunk_text(change.hunks.front(), layout) : "";
   return cat(author_of(change), " ", what.empty() ? "changed the configuration" : what);
 }

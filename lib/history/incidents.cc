@@ -9,6 +9,8 @@
 
 #include "lib/history/failure_series.h"
 #include "lib/history/incident_summary.h"
+#include "lib/history/resource_edits.h"
+#include "lib/model/records.h"
 
 namespace systole::history {
 namespace {
@@ -58,6 +60,23 @@ void link_series(const std::vector<Event>& events, const FailureSeries& series, 
   }
 }
 
+/// `move` and `restart` add a constraint, change its parts and remove it, which is one incident. A
+/// query reads only an hour around its period, and an incident must not reach beyond that.
+void link_temporary_changes(const std::vector<Event>& events, Groups& groups) {
+  std::map<std::string, const Event*> additions;
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const auto* change = events[i].as<ConfigurationChange>();
+    if (change == nullptr || !is_temporary(*change)) continue;
+    for (const auto& [path, lines] : change->hunks) {
+      const std::size_t end = path.find('/', path.find(model::kTemporaryPrefix));
+      const Event*& first = additions[change->client + path.substr(0, end)];
+      if (end == std::string::npos && lines.front().starts_with('+')) first = &events[i];
+      if (first != nullptr && events[i].time - first->time < std::chrono::minutes(30))
+        groups.link(i, first->id);
+    }
+  }
+}
+
 Groups link_events(const std::vector<Event>& events) {
   Groups groups(events);
   for (std::size_t i = 0; i < events.size(); ++i) {
@@ -71,6 +90,7 @@ Groups link_events(const std::vector<Event>& events) {
   for (const FailureSeries& series : find_failure_series(events)) {
     link_series(events, series, groups);
   }
+  link_temporary_changes(events, groups);
   return groups;
 }
 

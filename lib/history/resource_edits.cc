@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "lib/base/strings.h"
+#include "lib/model/records.h"
 
 namespace systole::history {
 namespace {
@@ -75,6 +76,14 @@ std::vector<ResourceEdit> resource_edits(const ConfigurationChange& change) {
     }
   }
   return edits;
+}
+
+bool is_temporary(const ConfigurationChange& change) {
+  return change.client.starts_with("systole ") && change.client != model::kPlacementClient &&
+         !change.hunks.empty() && std::ranges::all_of(change.hunks, [](const DiffHunk& hunk) {
+           return !hunk.lines.empty() &&
+                  hunk.path.find(model::kTemporaryPrefix) != std::string::npos;
+         });
 }
 
 std::vector<PathStep> path_steps(std::string_view path) {

@@ -32,6 +32,9 @@ struct ResourceEdit {
 /// What was taken away comes first, so a resource that only moved is deleted and then added.
 std::vector<ResourceEdit> resource_edits(const ConfigurationChange& change);
 
+/// Whether a command of ours has changed only what lasts as long as it runs.
+bool is_temporary(const ConfigurationChange& change);
+
 /// One step of a hunk's path.
 struct PathStep {
   std::string_view tag;

@@ -107,6 +107,39 @@ TEST(Incidents, NameTheChangeThatMovedAResource) {
                                                "web moved to node2; web was down 0.30 s"));
 }
 
+/// A change of the temporary constraint or of a `part` of it, with the `operation` that follows.
+void steer(Timeline& timeline, std::int64_t time, const std::string& client,
+           const std::string& sign, const std::string& operation, const std::string& part = "") {
+  const DiffHunk hunk{
+      "/cib/configuration/constraints/rsc_location[@id='systole-temporary-web']" + part,
+      {sign + " <element/>"}};
+  const EventId change =
+      timeline.add(time, ConfigurationChange{"node1", "ann", client, "0.5.0", {hunk}});
+  if (operation.empty()) return;
+  timeline.add(time + 200, action(operation, "web", "node1", {.active = operation == "stop"}),
+               timeline.add(time + 10, Decision{.dc = "node1"}, change));
+}
+
+TEST(Incidents, AreOne_ForEachRestart) {
+  Timeline timeline;
+  for (const int time : {0, 5'000}) {
+    steer(timeline, time, "systole restart", "+", "stop");
+    steer(timeline, time + 500, "systole restart", "+", "start", "/rule[@id='r']");
+    steer(timeline, time + 900, "systole restart", "-", "");
+  }
+  const std::string line = "ann ran systole restart -> web restarted on node1; web was down 0.60 s";
+  EXPECT_THAT(summaries(timeline), ElementsAre(line, line));
+}
+
+TEST(Incidents, AreTwo_IfAnotherCommandRemovesTheBanOfARestart) {
+  Timeline timeline;
+  steer(timeline, 0, "systole restart", "+", "stop");
+  steer(timeline, 500, "systole start", "-", "start");
+  EXPECT_THAT(summaries(timeline),
+              ElementsAre("ann ran systole restart -> web stopped on node1; web was down 0.60 s",
+                          "ann ran systole start -> web started on node1"));
+}
+
 TEST(Incidents, LeaveOutWhatChangesNoResource) {
   Timeline timeline;
   const EventId join = timeline.add(0, NodeChange{NodeChange::Kind::kJoined, "node2"});

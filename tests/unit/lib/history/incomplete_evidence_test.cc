@@ -397,5 +397,17 @@ TEST_F(ServiceAfterAGap, StaysStopped_IfAClockIsSetBackAfterItsStop) {
   EXPECT_GE(row("web").planned, Milliseconds(50'000));
 }
 
+TEST_F(HistoryOfACluster, KnowsOfAServiceAfterMaintenance_IfTheLastProbeFindsIt) {
+  const std::string pair =
+      "resources/primitive[@id='web']/meta_attributes[@id='a']/nvpair[@id='m']";
+  start(0, "web", "node2");
+  edit(10'000, pair, {R"(+ <nvpair id="m" name="maintenance" value="true"/>)"});
+  edit(20'000, pair, {R"(- <nvpair id="m" name="maintenance" value="true"/>)"});
+  probe(20'100, "web", "node1", false);
+  probe(20'200, "web", "node3", false);
+  probe(20'300, "web", "node2", true);
+  EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
