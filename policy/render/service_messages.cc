@@ -22,7 +22,8 @@ std::string problem_label(const view::Problem& problem, const view::Service& ser
   return place.empty() ? label : base::cat(label, " (", base::join(place, " on "), ")");
 }
 
-/// A group's state leaves out the members that are stopped on purpose.
+}  // namespace
+
 const view::Resource* first_stopped_member(const view::View& view, view::ResourceIndex group) {
   if (view.resources[group].kind != model::ResourceKind::kGroup) return nullptr;
   for (std::size_t i = group + 1; i < view.resources.size(); ++i) {
@@ -32,8 +33,6 @@ const view::Resource* first_stopped_member(const view::View& view, view::Resourc
   }
   return nullptr;
 }
-
-}  // namespace
 
 std::string mirror_summary(const view::View& view, const view::Service& service) {
   if (!service.mirror) return {};

@@ -8,6 +8,9 @@
 /// The texts about a service and its standby. They are not escaped.
 namespace systole::policy::render {
 
+/// A group's state leaves out the members that are stopped on purpose. Null if there is none.
+const view::Resource* first_stopped_member(const view::View& view, view::ResourceIndex group);
+
 /// "current", or "node2 syncing, 40 %". Empty for a service without a mirror.
 std::string mirror_summary(const view::View& view, const view::Service& service);
 

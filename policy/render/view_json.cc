@@ -167,8 +167,10 @@ Json json_object(const view::View& view, const view::Resource& resource) {
 Json json_object(const view::View& view, const view::Service& service) {
   const view::Resource& top = view.resources[service.main];
   const auto id_of = [&](view::ResourceIndex index) { return Json(view.resources[index].id); };
+  const view::Resource* stopped = first_stopped_member(view, service.main);
   return {{"name", service.name},
           {"state", json_value(top.state)},
+          {"stopped_member", stopped != nullptr ? Json(stopped->id) : Json()},
           {"health", json_value(service.health)},
           {"nodes", top.nodes},
           {"addresses", service.addresses},
