@@ -25,6 +25,7 @@ ClusterFeed::ClusterFeed(daemon::EventLoop& loop, ViewObserver observer, Publish
 }
 
 void ClusterFeed::refresh_soon() {
+  quiet_seconds_ = 0;
   if (!refresh_.pending()) refresh_ = loop_.call_after(kBatchTime, [this] { refresh(); });
 }
 
@@ -42,11 +43,12 @@ void ClusterFeed::read_fencings() {
 void ClusterFeed::refresh() {
   SharedState state =
       evaluate(watcher_.cib()->root(), facts::Source(), observer_, failed_fencings_);
-  recheck_.cancel();
-  if (const auto due = state ? (*state)->recheck_by : std::nullopt) {
-    const auto seconds = std::clamp<std::int64_t>(*due - cli::local_now().seconds, 1, 3600);
-    recheck_ = loop_.call_after(std::chrono::seconds(seconds), [this] { refresh(); });
-  }
+  // Some problems begin by time alone, most of them soon after a change: a standby gets no score.
+  quiet_seconds_ = std::min<std::int64_t>(2 * quiet_seconds_ + 5, 3600);
+  const auto due = state ? (*state)->recheck_by : std::nullopt;
+  const std::int64_t left = due ? *due - cli::local_now().seconds : quiet_seconds_;
+  const std::chrono::seconds delay(std::clamp<std::int64_t>(left, 1, quiet_seconds_));
+  recheck_ = loop_.call_after(delay, [this] { refresh(); });
   publish_(std::move(state));
 }
 

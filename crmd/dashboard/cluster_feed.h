@@ -30,6 +30,7 @@ class ClusterFeed {
   client::FencerClient fencer_;
   daemon::Timer refresh_;
   daemon::Timer recheck_;
+  std::int64_t quiet_seconds_ = 0;  ///< until the next evaluation; it grows while nothing changes
 };
 
 }  // namespace systole::crmd::dashboard
