@@ -12,7 +12,6 @@
 #include <cctype>
 #include <cerrno>
 #include <cstdio>
-#include <cstring>
 
 #include "lib/base/strings.h"
 #include "lib/cib/read_only_account.h"
@@ -26,10 +25,6 @@ namespace {
 constexpr std::size_t kShortestToken = 16;
 constexpr std::size_t kLongestToken = 256;
 
-base::Error errno_error(const std::string& what) {
-  return {base::Errc::kIo, base::cat(what, ": ", std::strerror(errno))};
-}
-
 base::Result<std::string> create_token_file(const std::string& file) {
   auto token = random_token();
   if (!token) return token;
@@ -42,7 +37,8 @@ base::Result<std::string> create_token_file(const std::string& file) {
 
 base::Result<std::string> random_token() {
   std::array<unsigned char, 20> bytes{};
-  if (getentropy(bytes.data(), bytes.size()) != 0) return errno_error("cannot generate a token");
+  if (getentropy(bytes.data(), bytes.size()) != 0)
+    return process::system_error("generate a token", errno);
   constexpr std::string_view kDigits = "0123456789abcdef";
   std::string token;
   for (const unsigned char byte : bytes) token += {kDigits[byte / 16], kDigits[byte % 16]};
@@ -61,7 +57,7 @@ base::Result<std::string> load_token(const std::optional<std::string>& file) {
   if (!fd && errno == ENOENT) return create_token_file(*file);
   std::array<char, 2 * kLongestToken> buffer{};
   const ssize_t size = fd ? read(fd.get(), buffer.data(), buffer.size()) : -1;
-  if (size < 0) return errno_error("cannot read the token file " + *file);
+  if (size < 0) return process::system_error("read the token file " + *file, errno);
   const std::string token(base::trim({buffer.data(), static_cast<std::size_t>(size)}));
   if (!is_token(token)) {
     return {base::Errc::kInvalidArgument,
@@ -104,7 +100,7 @@ base::Result<void> drop_privileges(const Account& account) {
   if (geteuid() != 0) return {};
   const auto& [name, uid, gid] = account;
   if (setgroups(1, &gid) != 0 || setresgid(gid, gid, gid) != 0 || setresuid(uid, uid, uid) != 0) {
-    return errno_error("cannot become user " + name);
+    return process::system_error("become user " + name, errno);
   }
   return {};
 }
