@@ -12,7 +12,6 @@ namespace {
 
 constexpr std::string_view kBearer = "Bearer ";
 
-/// It has no style sheet, because every other file needs the token.
 Response token_form(bool was_wrong) {
   return {.status = 401,
           .content_type = "text/html; charset=utf-8",
@@ -20,17 +19,19 @@ Response token_form(bool was_wrong) {
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
 <title>Systole</title>
+<link rel="stylesheet" href="style.css">
+<script src="theme.js"></script>
+<main id="token-page"><form class="card" action="./">
 <h1>Systole</h1>
 )",
-                            was_wrong ? "<p role=\"alert\"><b>The token is wrong.</b></p>\n" : "",
-                            R"(<form action="./">
-<label>Token <input id="token" name="token" type="password" size="40" required autofocus></label>
+                            was_wrong ? R"(<p role="alert"><b>The token is wrong.</b></p>)" : "",
+                            R"(
+<label>Token <input id="token" name="token" type="password" required autofocus></label>
 <button>Open the dashboard</button>
-</form>
-<p>The token is in the URL that <code>systole dashboard</code> prints. The service keeps it in
-<code>/var/lib/systole-dashboard/token</code>.</p>
+<p class="muted">The token is in the URL that <code>systole dashboard</code> prints. The service
+keeps it in <code>/var/lib/systole-dashboard/token</code>.</p>
+</form></main>
 </html>
 )")};
 }
@@ -56,7 +57,9 @@ Response Router::answer(const Request& request) const {
     return token_matches(access_.token, base::trim(token->second)) ? log_in()
                                                                    : unauthorized(request);
   }
-  const bool is_public = access_.public_metrics && request.path == "/metrics";
+  // The form for the token needs the two files, which say nothing about the cluster.
+  const bool is_public = request.path == "/style.css" || request.path == "/theme.js" ||
+                         (access_.public_metrics && request.path == "/metrics");
   return is_public || is_authorized(request) ? route(request) : unauthorized(request);
 }
 

@@ -24,6 +24,16 @@ FLAGS = ("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--d
          "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
 # WebDriver's codes of the keys that have no character.
 TAB, ENTER, ESCAPE, END, LEFT, RIGHT, DOWN = "\ue004", "\ue007", "\ue00c", "\ue010", "\ue012", "\ue014", "\ue015"
+# Without a shared worker, the page opens the event stream itself.
+STATUS_EDITOR = """delete window.SharedWorker;
+const listen = EventSource.prototype.addEventListener;
+EventSource.prototype.addEventListener = function (name, listener) {
+  listen.call(this, name, name !== "status" ? listener : (event) => {
+    const status = JSON.parse(event.data);
+    EDIT;
+    listener({ data: JSON.stringify(status) });
+  });
+};"""
 
 
 @contextlib.contextmanager
@@ -91,6 +101,12 @@ class Browser:
     def open(self, url: str) -> None:
         """Loads a page."""
         self.call("/url", {"url": url})
+
+    def edit_statuses(self, script: str) -> None:
+        """Reloads the dashboard's page. From then on, `script` may change each `status` on its way from the server."""
+        self.call("/goog/cdp/execute", {"cmd": "Page.addScriptToEvaluateOnNewDocument",
+                                        "params": {"source": STATUS_EDITOR.replace("EDIT", script)}})
+        self.call("/refresh", {})
 
     def resize(self, width: int, height: int) -> None:
         """Sets the size of the viewport, which may be smaller than a window can be."""

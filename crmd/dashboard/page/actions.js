@@ -3,7 +3,9 @@
 import { openAction, setObstacle } from "./action_dialog.js";
 import { byId, el, fill } from "./dom.js";
 import { isLoggedIn, onLoginChange } from "./login.js";
+import { withMembers } from "./model.js";
 
+const COMMAND = /^systole (resume|start|restart|cleanup|maintenance)( \w[\w.:-]*)*$/;
 const forSubject = el("section.actions");
 let status = null;
 let obstacle = "The cluster's state is unknown.";
@@ -24,30 +26,48 @@ function moveButtons(name, resource) {
   if (top.instances && !top.instances.promoted) return [];
   const within = status.resources.filter((each) => each.kind === "primitive" && outermost(each) === top);
   const used = new Set(within.filter((each) => !top.instances || each.role === "promoted").flatMap((each) => each.nodes));
-  const free = status.nodes.filter((node) => node.state === "online" && node.kind !== "bundle" && !node.standby && !used.has(node.name));
+  const free = status.nodes.filter((node) => node.state === "online" && node.kind !== "bundle"
+    && !node.standby && !node.maintenance && !node.shutting_down && !used.has(node.name));
   const verb = top.instances ? "Promote on" : "Move to";
   if (free.length <= 3) return free.map((node) => button(`${verb} ${node.name}`, "move", name, node.name));
   return el("select", { "aria-label": verb, "data-key": "move" }, el("option", { value: "" }, `${verb}…`),
     free.map((node) => el("option", { value: JSON.stringify(["move", name, node.name]) }, node.name)));
 }
 
+/** Ends the maintenance where it was begun: for the cluster, a node, a parent, or the resource itself. */
+function endButton(resource) {
+  if (status.cluster.maintenance) return maintenance(true, "cluster maintenance");
+  const node = status.nodes.find((each) => each.maintenance && resource.nodes.includes(each.name));
+  const parent = status.resources.find((each) => each.id === resource.parent);
+  if (!node && parent?.maintenance) return endButton(parent);
+  const name = node?.name ?? resource.configured_id;
+  return maintenance(true, name === subject.name ? "maintenance" : `maintenance of ${name}`, name);
+}
+
 function resourceButtons(name) {
   const instances = status.resources.filter((each) => each.configured_id === name);
   if (!instances.length) return [];
+  const parts = withMembers(status, name);
+  const primitives = parts.filter((each) => each.agent);
   const runs = instances.some((each) => each.state !== "stopped");
-  const isDisabled = instances.some((each) => each.stop_reason === "disabled");
-  return [runs && [moveButtons(name, instances[0]), button("Restart", "restart", name)],
-    (isDisabled || instances.some((each) => each.state !== "running")) && button("Start", "start", name),
-    !isDisabled && button("Stop", "stop", name),
-    button("Clean up", "cleanup", name),
-    maintenance(instances.some((each) => each.maintenance), "maintenance", name)];
+  const isDisabled = (each) => each.stop_reason === "disabled";
+  const paused = instances.find((each) => each.maintenance) ?? (primitives.every((each) => each.maintenance) && primitives[0]);
+  return [primitives.some((each) => each.managed) && [runs && [moveButtons(name, instances[0]), button("Restart", "restart", name)],
+    (parts.some(isDisabled) || instances.some((each) => each.state !== "running")) && button("Start", "start", name),
+    !instances.some(isDisabled) && button("Stop", "stop", name)],
+  button("Clean up", "cleanup", name), paused ? endButton(paused) : maintenance(false, "maintenance", name)];
 }
 
 function nodeButtons(name) {
   const node = status.nodes.find((each) => each.name === name);
-  return node && [node.standby ? button("Resume", "resume", name) : button("Drain", "drain", name),
-    maintenance(node.maintenance, "maintenance", name)];
+  if (!node) return [];
+  return [node.standby ? button("Resume", "resume", name) : !node.maintenance && !status.cluster.maintenance && button("Drain", "drain", name),
+    status.cluster.maintenance && !node.maintenance ? endButton() : maintenance(node.maintenance, "maintenance", name)];
 }
+
+/** The button for a shell command, if the page may run that now. */
+export const commandButton = (command) =>
+  isLoggedIn() && !obstacle && COMMAND.test(command) && button(command, ...command.split(" ").slice(1));
 
 function draw() {
   const offers = isLoggedIn() && !obstacle;

@@ -2,6 +2,15 @@
 
 export const byId = (id) => document.getElementById(id);
 
+/** A browser may forbid storage. A setting then lasts until the page is loaded again. */
+export function withStorage(use) {
+  try {
+    return use();
+  } catch {
+    return null;
+  }
+}
+
 /** Shows the characters that change the direction of text as escapes, so that a value cannot reorder what follows it. */
 export const printable = (text) =>
   text.replaceAll(/\p{Bidi_Control}/gu, (each) => `\\u${each.codePointAt(0).toString(16).padStart(4, "0")}`);

@@ -4,8 +4,8 @@ import { actionsFor } from "./actions.js";
 import { coalesce, get } from "./api.js";
 import { badge, byId, el, fill, icon, opener, table } from "./dom.js";
 import { HistoryList } from "./history.js";
-import { nodeLook, resourceLook } from "./model.js";
-import { failureEntry, problemText } from "./overview.js";
+import { nodeLook, resourceLook, serviceLook, withMembers } from "./model.js";
+import { failureEntry } from "./overview.js";
 import { pastTime } from "./past.js";
 import { explanation } from "./why.js";
 
@@ -21,20 +21,19 @@ const lines = (title, items) => items.length > 0 && section(title, el("ul.items"
 const pairs = (entries) => el("dl", entries.filter(([, value]) => value).map(([name, value]) => [el("dt", name), el("dd", value)]));
 
 function trouble(concerns) {
-  const problems = status.problems.filter((each) => each.kind !== "operation_failed" && concerns(each));
-  return [lines("Problems", problems.map((each) => el("span", problemText(each)))),
+  return [lines("Problems", status.problems.filter(concerns).map((each) => each.message)),
     lines("Failures", status.failures.filter(concerns).map((each) => failureEntry(each, status)))];
 }
 
 function resourceFacts(name) {
   const instances = status.resources.filter((each) => each.configured_id === name || each.id === name);
   if (!instances.length) return el("p.empty", "This resource is not in the configuration.");
-  // Members follow their parent in the list, so one pass finds all of them.
-  const ids = new Set([name, ...instances.map((each) => each.id)]);
-  for (const each of status.resources) if (ids.has(each.parent)) ids.add(each.id).add(each.configured_id);
+  const ids = new Set(withMembers(status, name).flatMap((each) => [each.id, each.configured_id]));
+  const service = status.services.find((each) => each.name === name);
   const [first] = instances;
   const parent = status.resources.find((each) => each.id === first.parent)?.configured_id;
-  return [pairs([["State", badge(resourceLook(instances))], [first.agent ? "Agent" : "Kind", first.agent ?? first.kind],
+  return [pairs([["State", badge(service ? serviceLook(service, first) : resourceLook(instances))], ["Notes", service?.notes],
+    [first.agent ? "Agent" : "Kind", first.agent ?? first.kind],
     ["Member of", parent && opener("resource", parent)],
     ["Active on", [...new Set(instances.flatMap((each) => each.nodes))].join(", ")]]),
   trouble((each) => ids.has(each.resource))];
@@ -85,7 +84,7 @@ function open(kind, name) {
   actionsFor(subject);
   fill(why, kind === "resource" && section("Why", el("p.empty", "Loading…")));
   pastSection.hidden = kind !== "resource";
-  incidents.select(kind === "resource" ? { view: "incidents", resource: name } : null);
+  incidents.select(kind === "resource" ? { view: "incidents", resource: name, until: pastTime() ?? "" } : null);
   updateDrawer(status);
   if (!dialog.open) dialog.showModal();
 }

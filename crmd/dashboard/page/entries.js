@@ -20,6 +20,8 @@ function outageBar(outage, longest) {
     return el("div.outage", el("div.line", el("span", name),
       badge(outage.planned ? { tone: "idle", icon: "stop", text: "Stopped" } : { tone: "bad", icon: "cross", text: "Still down" })));
   }
+  // Nothing is detected or decided in a planned outage, and most of it is no start.
+  if (outage.planned) return el("div.outage", el("div.line", el("span", name), el("span", `stopped for ${duration(outage.seconds)}`)));
   const phases = PHASES.filter((phase) => outage.phases[phase] > 0);
   const label = (phase) => `${phase} ${duration(outage.phases[phase])}`;
   const bar = el("div.bar", phases.map((phase) => {

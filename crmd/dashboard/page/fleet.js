@@ -3,15 +3,11 @@
 import { get } from "./api.js";
 import { badge, byId, el, fill, icon } from "./dom.js";
 import { clock, count, duration, matches, sentence } from "./format.js";
+import { HEALTH as KNOWN } from "./model.js";
 import { offerThemes } from "./theme_button.js";
 
 const REFRESH_MS = 2000;
-const HEALTH = {
-  down: { tone: "bad", icon: "cross", text: "Down" },
-  unknown: { tone: "accent", icon: "question", text: "Unknown" },
-  degraded: { tone: "warn", icon: "warning", text: "Degraded" },
-  healthy: { tone: "good", icon: "check", text: "Healthy" },
-};
+const HEALTH = { down: KNOWN.down, unknown: { tone: "accent", icon: "question", text: "Unknown" }, degraded: KNOWN.degraded, healthy: KNOWN.healthy };
 const search = byId("search");
 let clusters = [];
 let lastContact = null;

@@ -1,27 +1,24 @@
 // Who has logged in. The key of the login stays in this tab, and is no cookie, so no other page can make the browser send it.
 
 import { get, post } from "./api.js";
-import { byId, el, fill } from "./dom.js";
+import { byId, el, fill, withStorage } from "./dom.js";
 import { clock } from "./format.js";
 
 const STORAGE = `systole-login ${location.pathname}`;
 const dialog = byId("login");
 const form = dialog.querySelector("form");
 const listeners = [];
-let key = "";
+let key = withStorage(() => sessionStorage.getItem(STORAGE)) ?? "";
 let user = null;
 let expiry;
 
 function remember(newKey) {
   key = newKey;
-  try {
-    sessionStorage.setItem(STORAGE, key);
-  } catch {
-    // Without storage, the login lasts until the page is loaded again.
-  }
+  withStorage(() => sessionStorage.setItem(STORAGE, key));
 }
 
 function show(state) {
+  if (user !== state.user) byId("logout").hidden = true;
   user = state.user;
   clearTimeout(expiry);
   if (user) expiry = setTimeout(() => show({ user: null }), 1000 * state.expires_in);
@@ -66,20 +63,19 @@ async function logIn(event) {
   }
 }
 
-try {
-  key = sessionStorage.getItem(STORAGE) ?? "";
-} catch {
-  // See remember().
+/** The key stays valid until the server has forgotten it, so the page keeps the login until then. */
+async function logOut() {
+  const failure = await postAsUser("actions/logout", {}).then(() => null, (error) => error.message);
+  if (!failure) remember("");
+  if (!failure) show({ user: null });
+  Object.assign(byId("logout"), { hidden: false, className: `notice ${failure ? "bad" : "good"}` });
+  fill(byId("logout"), failure ? `Cannot log out, so your login is still valid: ${failure}` : "You have logged out.");
 }
+
 form.addEventListener("submit", logIn);
 form.elements.cancel.addEventListener("click", () => dialog.close());
 dialog.addEventListener("close", () => {
   form.elements.password.value = "";
   fill(byId("login-error"));
 });
-byId("account").addEventListener("click", () => {
-  if (!user) return dialog.showModal();
-  postAsUser("actions/logout", {}).catch(() => {});
-  remember("");
-  return show({ user: null });
-});
+byId("account").addEventListener("click", () => (user ? logOut() : dialog.showModal()));

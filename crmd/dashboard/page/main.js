@@ -7,9 +7,9 @@ import { refreshDrawerHistory, updateDrawer } from "./drawer.js";
 import { clock, sentence } from "./format.js";
 import { focusRow, searchGrid, showGrid } from "./grid.js";
 import { HistoryList } from "./history.js";
-import { refreshLogin } from "./login.js";
+import { onLoginChange, refreshLogin } from "./login.js";
 import { PHONE, showBanner, showOverview } from "./overview.js";
-import { onTimeChosen, refreshTimeRange, showPresent } from "./past.js";
+import { onTimeChosen, pastTime, refreshTimeRange, showPresent } from "./past.js";
 import { showServices } from "./services.js";
 import { refreshSilence } from "./silence.js";
 import { offerThemes } from "./theme_button.js";
@@ -46,6 +46,7 @@ function showConnection() {
     el("b", lastContact && !past ? `This page is stale: it shows the state of ${clock(lastContact)}. ` : "The cluster's present state is unknown. "),
     reason.replace(/\.?$/, "."), " The page keeps trying.")]);
   updateActions(live, (reason && "This page is stale.") ?? (past && "This page shows the past."));
+  if (status) showBanner(status);
 }
 
 /** Shows the moment of the slider, or else the present. */
@@ -56,31 +57,30 @@ function showStatus() {
   fill(byId("past"), past && [icon("clock"), el("p", past.error
     ? [el("b", `The state of ${clock(past.moment)} is unknown. `), sentence(past.error)]
     : [el("b", `This is the cluster as it was at ${clock(past.moment)}. `), !staleness && `It is ${live.health} now.`])]);
-  byId("overview").hidden = view !== "overview" || !status;
   byId("banner").hidden = !status;
   showConnection();
-  if (!status) {
-    byId("no-quorum").hidden = true;
-    return;
-  }
-  showBanner(status);
-  showServices(status, search.value.trim());
-  showOverview(status, search.value.trim());
+  if (!status) byId("no-quorum").hidden = true;
+  drawOverview();
+  if (!status) return;
   showGrid(status);
   updateDrawer(status);
 }
 
 function draw() {
   const query = search.value.trim();
-  byId("overview").hidden = view !== "overview" || !status;
   recent.search(query);
   entries.search(query);
   searchGrid(query);
   showWhatIf(view === "what-if", query);
-  if (!status) return;
-  showServices(status, query);
-  showOverview(status, query);
+  drawOverview();
 }
+
+function drawOverview() {
+  byId("overview").hidden = view !== "overview" || !status;
+  if (status) for (const show of [showServices, showOverview]) show(status, search.value.trim());
+}
+
+const selectRecent = () => recent.select(view === "overview" ? { view: "incidents", until: pastTime() ?? "" } : null);
 
 function navigate() {
   const wanted = location.hash.slice(1);
@@ -91,16 +91,20 @@ function navigate() {
   document.body.classList.toggle("is-overview", view === "overview");
   byId("history").hidden = !listsHistory;
   byId("history-title").textContent = VIEWS[view];
-  recent.select(view === "overview" ? { view: "incidents" } : null);
+  selectRecent();
   entries.select(listsHistory ? { view, since: byId("period").value } : null);
   draw();
 }
 
 function onKey(event) {
   if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || document.querySelector("dialog[open]")) return;
-  if (event.target.matches("select, #time input")) return;
+  if (event.target.matches("#time-field")) return;
   const views = Object.keys(VIEWS);
-  if (event.target === search) {
+  if (event.target === search && event.key === "Escape") {
+    search.value = "";
+    search.blur();
+    draw();
+  } else if (event.target === search) {
     if (!["ArrowDown", "Enter"].includes(event.key) || view !== "overview") return;
     focusRow(0);
   } else if (event.key === "/") search.select();
@@ -116,11 +120,16 @@ search.addEventListener("input", draw);
 byId("period").addEventListener("change", navigate);
 document.addEventListener("keydown", onKey);
 PHONE.addEventListener("change", () => live && showStatus());
-addEventListener("hashchange", navigate);
+addEventListener("hashchange", () => {
+  for (const dialog of document.querySelectorAll("dialog[open]")) dialog.close();
+  navigate();
+});
+onLoginChange(() => status && showBanner(status));
 navigate();
 
 onTimeChosen((chosen) => {
   past = chosen;
+  selectRecent();
   if (live) showStatus();
 });
 follow({

@@ -4,6 +4,7 @@ import { matches, sentence, words } from "./format.js";
 
 const look = (tone, icon, text) => ({ tone, icon, text });
 
+export const HEALTH = { healthy: look("good", "check", "Healthy"), degraded: look("warn", "warning", "Degraded"), down: look("bad", "cross", "Down") };
 /** What a cell can show. Where several instances share a cell, the first entry that applies wins. */
 export const CELLS = {
   failed: look("bad", "cross", "Failed"),
@@ -25,7 +26,7 @@ export function nodeLook(node) {
   if (node.state !== "online") return look("info", "clock", sentence(words(node.state)));
   if (node.shutting_down) return look("warn", "clock", "Shutting down");
   if (node.maintenance) return look("warn", "pause", "Maintenance");
-  if (node.standby) return look("warn", "pause", "Standby");
+  if (node.standby) return look("warn", "pause", "Drained");
   if (node.disk_error) return look("warn", "warning", "Disk error");
   return look("good", "check", "Online");
 }
@@ -52,6 +53,19 @@ export function resourceLook(instances) {
   return some((each) => each.health !== "healthy") ? look(tone, "warning", text) : look("good", "check", text);
 }
 
+/** A service is only green if the status has nothing to say about it. */
+export function serviceLook(service, resource) {
+  const own = resourceLook([resource]);
+  const whole = own.tone === "good" && service.stopped_member ? look("idle", "stop", "Partly stopped") : own;
+  return own.tone === "good" && service.health !== "healthy" ? { ...HEALTH.degraded, text: whole.text } : whole;
+}
+
+/** The resources with this name, followed by their members. Members follow their parent in the list, so one pass finds all. */
+export function withMembers(status, name) {
+  const ids = new Set();
+  return status.resources.filter((each) => (each.id === name || each.configured_id === name || ids.has(each.parent)) && ids.add(each.id));
+}
+
 export function groupBy(items, key) {
   const groups = new Map();
   for (const item of items) {
@@ -64,6 +78,7 @@ export function groupBy(items, key) {
 class Builder {
   constructor(status) {
     this.nodes = new Map(status.nodes.map((node) => [node.name, node]));
+    this.services = new Map(status.services.map((each) => [each.name, each]));
     this.children = groupBy(status.resources, (each) => each.parent);
     this.pending = groupBy(status.pending_operations, (each) => each.resource);
     this.planned = groupBy(status.planned_actions, (each) => each.resource);
@@ -110,14 +125,15 @@ class Builder {
       const members = first.kind === "clone" ? leaves : instances.flatMap((each) => this.children.get(each.id) ?? []);
       let children = this.rows(members.filter((each) => !each.implicit || each.health === "down"), depth + 1);
       let detail = first.agent;
-      const names = [id];
+      const service = this.services.get(id);
+      const names = [id, service?.addresses];
       if (first.kind === "clone" && children.length === 1) {
         detail = children[0].detail;
         names.push(children[0].id);
         children = [];
       }
       const cells = this.cells(leaves);
-      const state = resourceLook(instances);
+      const state = service ? serviceLook(service, first) : resourceLook(instances);
       const kind = first.kind === "clone" && first.instances?.promoted_expected ? "promotable" : first.kind;
       const troubled = ["bad", "warn"].includes(state.tone) || [...cells.values()].some((cell) => cell.failed);
       const where = [...cells].filter(([, cell]) => cell.active).map(([name]) => name);
@@ -133,6 +149,9 @@ export function buildGrid(status) {
     tree: builder.rows(builder.children.get(null) ?? [], 0),
   };
 }
+
+/** The ids and agents of a row and its members. */
+export const textsOf = (row) => [row.names, row.detail, row.children.map(textsOf)];
 
 /** 2 if a row or one of its members has failed or is down, 1 for lesser trouble, and otherwise 0. */
 export const troubleOf = (row) => Math.max(row.state.tone === "bad" ? 2 : Number(row.troubled), ...row.children.map(troubleOf));

@@ -1,23 +1,11 @@
 // The health banner, the summary, and the cards beside the grid.
 
+import { commandButton } from "./actions.js";
 import { badge, byId, disclosure, el, fill, icon, opener } from "./dom.js";
 import { clock, count, duration, matches, score, sentence, words } from "./format.js";
-import { groupBy, nodeLook } from "./model.js";
+import { HEALTH, nodeLook } from "./model.js";
 
-const HEALTH = {
-  healthy: { tone: "good", icon: "check", text: "Healthy" },
-  degraded: { tone: "warn", icon: "warning", text: "Degraded" },
-  down: { tone: "bad", icon: "cross", text: "Down" },
-};
-const WITHOUT_QUORUM = {
-  stop: "This partition stops its resources.",
-  freeze: "This partition keeps its resources running, but recovers none from the other nodes.",
-  demote: "This partition demotes its promotable resources and stops the others.",
-  fence: "The nodes of this partition will be fenced.",
-  ignore: "This partition continues to run resources, because no-quorum-policy is “ignore”.",
-};
 const SHOWN = 4;
-const LIMIT = 200;
 /** There, the banner must leave room for the resources. */
 export const PHONE = matchMedia("(max-width: 600px)");
 const OCF_CODES = ["ok", "error", "invalid parameter", "unimplemented", "insufficient privileges", "not installed",
@@ -26,15 +14,18 @@ const OCF_CODES = ["ok", "error", "invalid parameter", "unimplemented", "insuffi
 /** The first items, and the others behind a disclosure. */
 function shortList(key, items, render, shown = SHOWN) {
   const list = (part) => el("ul.items", part.map((item) => el("li", render(item))));
-  return [list(items.slice(0, shown)), items.length > shown && disclosure(key, `${items.length - shown} more`, () =>
-    el("div", list(items.slice(shown, LIMIT)),
-      items.length > LIMIT && el("p.empty", `${items.length - LIMIT} more are not listed; “systole status” lists all.`)))];
+  return [list(items.slice(0, shown)), items.length > shown && disclosure(key, `${items.length - shown} more`, () => list(items.slice(shown)))];
 }
 
-/** A message that begins with a resource's id keeps that letter case. */
-export function problemText({ message, resource }) {
-  if (!resource || !message.startsWith(`${resource} `)) return sentence(message);
-  return [el("b", resource), message.slice(resource.length)];
+/** The status's own message. The name of its subject opens the details, and a repair that the page can run is a button. */
+function problemText(problem) {
+  const kind = problem.resource ? "resource" : "node";
+  const button = !problem.repair_node && commandButton(problem.repair);
+  const at = button ? problem.message.lastIndexOf(problem.repair) : -1;
+  const parts = (at < 0 ? problem.message : problem.message.slice(0, at)).split(/([\w.:-]*\w)/);
+  const name = parts.indexOf(problem[kind]);
+  if (name >= 0) parts[name] = el("b", opener(kind, problem[kind]));
+  return [parts, at < 0 ? button && [" ", button] : [button, problem.message.slice(at + problem.repair.length)]];
 }
 
 /** A lost node or lost quorum explains the resources that are down, so a long list must not hide it. */
@@ -45,30 +36,21 @@ function causesFirst(problems) {
 }
 
 function problemLine(problem) {
-  const look = HEALTH[problem.severity] ?? HEALTH.degraded;
-  const text = problemText(problem);
-  const kind = problem.resource ? "resource" : problem.node && "node";
+  const look = problem.degrades === false ? { tone: "info", icon: "question", text: "Note" } : HEALTH[problem.severity] ?? HEALTH.degraded;
   return [el(`span.mark.${look.tone}`, { role: "img", "aria-label": look.text }, icon(look.icon)),
-    el("span", kind ? opener(kind, problem[kind], text) : text, problem.since && el("span.muted", ` since ${clock(problem.since)}`))];
+    el("span", problemText(problem), problem.since && el("span.muted", ` since ${clock(problem.since)}`))];
 }
 
 export function showBanner(status) {
   const look = HEALTH[status.health] ?? HEALTH.degraded;
-  const down = new Set(status.problems.filter((each) => each.kind === "resource_down").map((each) => each.resource)).size;
   let summary = count(status.problems.length, "problem");
-  if (down) summary = `${count(down, "resource")} down, ${summary} in all`;
   if (!status.problems.length) summary = status.resources.length ? "Everything that should run is running." : "No resources are configured.";
   byId("banner").className = `live ${look.tone}`;
   fill(byId("banner"),
     el("div.verdict", el("span.emblem", icon(look.icon)), el("div", el("h1", look.text), el("p", summary))),
     status.problems.length > 0 && el("div.problems", shortList("problems", causesFirst(status.problems), problemLine, PHONE.matches ? 1 : SHOWN)));
-
-  const members = status.nodes.filter((node) => node.kind === "cluster" && node.state === "online").map((node) => node.name);
   byId("partial").hidden = !status.partial;
   byId("no-quorum").hidden = status.cluster.quorate;
-  fill(byId("no-quorum"), !status.cluster.quorate && [icon("warning"), el("p", el("b", "This node has no quorum. "),
-    members.length > 0 && `It sees only ${members.join(", ")}. `, WITHOUT_QUORUM[status.cluster.no_quorum_policy],
-    " Resources may be running on nodes that it cannot reach, so check the dashboard of another node.")]);
 }
 
 /** A bar with one segment for each tone, as wide as its share. */
@@ -81,47 +63,29 @@ function meter(tones) {
   }));
 }
 
-/** The states of the primitives that run or should run. A clone counts only as many instances as it expects. */
-function wantedStates(resources) {
-  const expected = new Map();
-  const states = [];
-  for (const each of resources) expected.set(each.id, each.instances?.expected ?? expected.get(each.parent));
-  const primitives = resources.filter((each) => each.kind === "primitive" && !each.implicit);
-  for (const instances of groupBy(primitives, (each) => each.configured_id).values()) {
-    const active = instances.filter((each) => each.nodes.length);
-    const idle = instances.filter((each) => !each.nodes.length && each.should_run);
-    const missing = (expected.get(instances[0].id) ?? 1) - active.length;
-    states.push(...[...active, ...idle.slice(0, Math.max(0, missing))].map((each) => each.state));
-  }
-  return states;
-}
-
-function copyLines(copy, problems) {
-  const worst = problems.find((each) =>
-    each.kind.startsWith("mirror_") && each.resource === copy.mirror && (each.node ?? copy.node) === copy.node);
-  const look = HEALTH[worst?.severity ?? (copy.state === "current" ? "healthy" : "degraded")];
+/** A current copy is not green, because it can have problems all the same. The banner lists those. */
+function copyLines(copy) {
+  const look = copy.state === "current" ? { tone: "idle", icon: "ring" } : HEALTH.degraded;
   const text = copy.percent === null ? sentence(copy.state) : `Syncing, ${copy.percent} %`;
   return el("div", el("div.line", `${copy.mirror} on ${copy.node}`, badge({ ...look, text })),
     Boolean(copy.notes) && el("div.muted", sentence(copy.notes)));
 }
 
-function showFacts({ cluster, nodes, resources, problems, witness }) {
+function showFacts({ cluster, nodes, resources, services, witness }) {
   const fact = (label, value, more) => el("div.card.fact", el("span.muted", label), el("div.value", value), more);
   const ratio = (part, whole) => [part.toLocaleString("en"), el("small", ` of ${whole.toLocaleString("en")}`)];
   const state = (good, text, tone = "bad") => [el(`span.mark.${good ? "good" : tone}`, icon(good ? "check" : "warning")), text];
   const machines = nodes.filter((node) => node.kind !== "bundle");
-  const wanted = wantedStates(resources);
-  const running = wanted.filter((each) => each === "running");
+  const tones = services.map((each) => (each.health !== "down" && (each.state === "stopped" || each.stopped_member) ? "idle" : HEALTH[each.health].tone));
   const devices = new Set(resources.filter((each) => each.agent?.startsWith("stonith:")).map((each) => each.configured_id));
-  const noDevice = problems.some((each) => each.kind === "no_fence_device");
-  const incomplete = problems.some(({ kind }) => kind === "node_not_fenceable" || (kind.startsWith("witness_") && kind !== "witness_expiring"));
-  const fencing = noDevice || incomplete ? state(false, noDevice ? "No device" : "Incomplete")
-    : state(cluster.fencing_enabled, cluster.fencing_enabled ? "Enabled" : "Disabled", "warn");
+  const online = machines.filter((node) => node.state === "online");
+  const fenceable = online.filter((node) => node.can_be_fenced).length;
+  const fencing = !cluster.fencing_enabled ? state(false, "Disabled", "warn")
+    : state(fenceable === online.length, fenceable === online.length ? "Enabled" : [fenceable, el("small", ` of ${count(online.length, "node")}`)]);
   fill(byId("facts"),
-    fact("Nodes online", ratio(machines.filter((node) => node.state === "online").length, machines.length),
+    fact("Nodes online", ratio(online.length, machines.length),
       [meter(machines.map((node) => nodeLook(node).tone)), cluster.version_message && el("span.detail", cluster.version_message)]),
-    fact("Resources running", ratio(running.length, wanted.length),
-      meter(wanted.map((each) => ({ running: "good", starting: "info", unknown: "warn" })[each] ?? "bad"))),
+    fact("Services running", ratio(tones.filter((each) => each === "good" || each === "warn").length, tones.length), meter(tones)),
     fact("Quorum", state(cluster.quorate, cluster.quorate ? "Quorate" : "No quorum"),
       el("span.detail", cluster.dc ? `The DC is ${cluster.dc}` : "No DC is elected")),
     fact("Fencing", fencing, [witness?.message && el("span.detail", witness.message),
@@ -156,13 +120,12 @@ export function showOverview(status, query) {
     el(`span.mark.${action.blocked ? "bad" : "info"}`, { role: "img", "aria-label": action.blocked ? "Blocked" : "Planned" },
       icon(action.blocked ? "pause" : "arrow")),
     el("span", sentence(action.message))]);
-  card("mirrors", "Mirrors", (status.mirror_copies ?? []).filter((each) => matches(query, each.mirror, each.node)),
-    (copy) => copyLines(copy, status.problems));
+  card("mirrors", "Mirrors", (status.mirror_copies ?? []).filter((each) => matches(query, each.mirror, each.node)), copyLines);
   card("drill", "Last drill", status.cluster.last_drill ? [status.cluster.last_drill] : [], (drill) => el("div",
     el("div.line", `${duration(Math.max(0, Date.parse(status.time) - Date.parse(drill.time)) / 1000)} ago`,
       badge({ ...HEALTH[{ passed: "healthy", failed: "down" }[drill.result] ?? "degraded"], text: sentence(drill.result) })),
     el("p.muted", drill.summary)));
   card("tickets", "Tickets", status.tickets.filter((each) => matches(query, each.id)), (ticket) => el("div.line", ticket.id,
     badge(ticket.granted && !ticket.standby ? { ...HEALTH.healthy, text: "Granted" }
-      : { tone: "idle", icon: "stop", text: ticket.granted ? "Standby" : "Revoked" })));
+      : { tone: "idle", icon: "stop", text: ticket.granted ? "Inactive" : "Revoked" })));
 }

@@ -82,6 +82,9 @@ field.addEventListener("change", () => {
   const time = new Date(field.value).getTime();
   // The field also reports a year of which only the first digits are typed.
   if (!(time > 0)) return;
+  field.setCustomValidity(time > Date.now() ? "This time is in the future, so the page shows the present." : "");
+  field.reportValidity();
   choose(time);
   drawRange();
 });
+field.addEventListener("blur", draw);

@@ -1,15 +1,11 @@
 // The button that switches between the themes. theme.js applies the choice to the next page.
 
-import { byId, icon } from "./dom.js";
+import { byId, icon, withStorage } from "./dom.js";
 
 function switchTheme() {
   const { dataset } = document.documentElement;
   dataset.theme = dataset.theme === "dark" ? "light" : "dark";
-  try {
-    localStorage.setItem("systole-theme", dataset.theme);
-  } catch {
-    // Without storage, the choice lasts until the page is loaded again.
-  }
+  withStorage(() => localStorage.setItem("systole-theme", dataset.theme));
 }
 
 export function offerThemes() {

@@ -2,7 +2,8 @@
 
 import { coalesce, get } from "./api.js";
 import { badge, byId, el, fill, opener, table } from "./dom.js";
-import { count } from "./format.js";
+import { count, matches } from "./format.js";
+import { groupBy } from "./model.js";
 
 const EFFECTS = {
   stays: { tone: "good", icon: "check", text: "Stays" },
@@ -22,8 +23,6 @@ let problem = null;
 let visible = false;
 let query = "";
 
-const matches = (text) => text.toLowerCase().includes(query);
-
 function cell(change) {
   const look = EFFECTS[change?.effect ?? "stays"];
   if (change?.effect !== "moves") return badge(look);
@@ -41,32 +40,33 @@ function totals(all, resources) {
 }
 
 function reasons(outcome) {
-  const groups = new Map();
-  for (const { resource, reason } of outcome.changes) {
-    if (reason) groups.set(reason, [...groups.get(reason) ?? [], resource]);
-  }
-  return [...groups].map(([reason, names]) => el("p.muted", names.slice(0, MOST_NAMES).join(", "),
-    names.length > MOST_NAMES && ` and ${names.length - MOST_NAMES} more`, `: ${reason}`));
+  const groups = groupBy(outcome.changes.filter((each) => each.reason), (each) => each.reason);
+  return [...groups].map(([reason, changes]) => el("p.muted", changes.slice(0, MOST_NAMES).map((each) => each.resource).join(", "),
+    changes.length > MOST_NAMES && ` and ${changes.length - MOST_NAMES} more`, `: ${reason}`));
 }
 
 function matrix() {
   // A search narrows the columns if it names services or their resources, and otherwise the rows.
-  const services = report.services.filter((each) => matches(each.id));
-  const named = services.length ? services : report.resources.filter((each) => matches(each.id));
+  const services = report.services.filter((each) => matches(query, each.id));
+  const named = services.length ? services : report.resources.filter((each) => matches(query, each.id));
   const resources = named.length ? named : report.services;
   const changesOf = (outcome) => (named.length && !services.length ? outcome.changes : outcome.service_changes);
   const counted = resources.length > MOST_COLUMNS;
   const rows = report.failures
-    .filter((failure) => named.length || matches(failure.description))
+    .filter((failure) => named.length || matches(query, failure.description))
     .toSorted((a, b) => b.outage - a.outage)
     .flatMap((failure) => failure.outcomes.map((outcome) => ({ failure, outcome })));
-  const headings = counted ? Object.values(EFFECTS).map((look) => look.text) : resources.map((each) => opener("resource", each.id));
+  if (!rows.length) return el("p.empty", "No service or failure matches the search.");
+  const names = counted ? Object.values(EFFECTS).map((look) => look.text) : resources.map((each) => each.id);
+  const headings = counted ? names : names.map((name) => opener("resource", name));
+  // A phone has no room for columns, so there each cell has its heading.
+  const labelled = (cells) => cells.map((each, index) => each && [el("span.column", names[index]), each]);
   return [
     table(["Failure", ...headings], rows.slice(0, MOST_ROWS).map(({ failure, outcome }) => [
       [el("b", failure.description, outcome.condition && `, ${outcome.condition}`), reasons(outcome),
         outcome === failure.outcomes[0] && failure.notes.map((note) => el("p.muted", note))],
-      ...counted ? totals(changesOf(outcome), resources)
-        : resources.map((each) => cell(changesOf(outcome).find((change) => change.resource === each.id))),
+      ...labelled(counted ? totals(changesOf(outcome), resources)
+        : resources.map((each) => cell(changesOf(outcome).find((change) => change.resource === each.id)))),
     ])),
     rows.length > MOST_ROWS && el("p.empty", `${count(rows.length - MOST_ROWS, "more row")}; search for a node to see them.`),
     counted && el("p.empty", "The columns count services. Search for a service to see its own column."),
@@ -103,7 +103,7 @@ export const refreshWhatIf = coalesce(async () => {
 export function showWhatIf(shown, text) {
   const appears = shown && !visible;
   visible = shown;
-  query = text.toLowerCase();
+  query = text;
   byId("what-if").hidden = !shown;
   if (appears) refreshWhatIf();
   draw();

@@ -42,7 +42,7 @@ function contributions(owner) {
 function nodeVerdict(node) {
   let look = null;
   if (node.chosen) look = { tone: "good", icon: "check", text: "Chosen" };
-  else if (node.state !== "ready") look = { tone: "warn", icon: "pause", text: sentence(words(node.state)) };
+  else if (node.state !== "ready") look = { tone: "warn", icon: "pause", text: node.state === "standby" ? "Drained" : sentence(words(node.state)) };
   else if (!node.candidate || node.score < 0) look = { tone: "idle", icon: "cross", text: "Excluded" };
   return el(node.chosen ? "div.candidate.chosen" : "div.candidate",
     el("div.line", el("span", el("b", node.name), " ", look && badge(look)), node.candidate && el("code", `score ${score(node.score)}`)),

@@ -17,10 +17,10 @@ SCRIPT = 'echo $$; LISTEN_PID=$$ LISTEN_FDS=1 exec systole dashboard "$@" 3<&0 <
 class NodeDashboard:
     """A dashboard on a free port of the host's loopback address. It runs until `stop`, or until its node is off."""
 
-    def __init__(self, node, *options, variables=()):
-        """`variables` has NAME=VALUE for its environment."""
+    def __init__(self, node, *options, variables=(), port=0):
+        """`variables` has NAME=VALUE for its environment. `port` is that of a dashboard that has stopped."""
         self.node = node
-        with (socket.create_server(("127.0.0.1", 0)) as listener,
+        with (socket.create_server(("127.0.0.1", port)) as listener,
               tempfile.NamedTemporaryFile(dir=node.directory, prefix="dashboard-", suffix=".log", delete=False) as log):
             self.log = pathlib.Path(log.name)
             self.process = subprocess.Popen(  # pylint: disable=consider-using-with

@@ -173,6 +173,9 @@ class DashboardApi(DashboardTest):
     def test_the_printed_url_sets_the_cookie(self):
         for path in ("/", "/index.html", "/?token=", "/?token=wrong", f"/api/v1/status?token={self.dashboard.token}"):
             self.assertEqual(self.get(path, {}).status, 401, path)
+        page = labs.SOURCE / "crmd/dashboard/page"
+        public = {file.name for file in page.iterdir() if self.get(f"/{file.name}", {}).status != 401}
+        self.assertEqual(public, {"style.css", "theme.js"}, "only the form for the token needs files without it")
         response = self.get(f"/?token={self.dashboard.token}", {})
         self.assertEqual((response.status, response.headers["Location"]), (303, "./"))
         cookie, *attributes = response.headers["Set-Cookie"].split("; ")

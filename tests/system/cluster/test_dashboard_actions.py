@@ -2,8 +2,10 @@
 
 import http.client
 import json
+import os
 import subprocess
 import time
+import unittest
 
 from tests.harness import browser as browsers
 from tests.harness import lab as labs
@@ -205,6 +207,29 @@ class Page(ActionsTest):
         self.page.open(self.dashboard.url)
         self.page.wait_for("#account", "Log in")
 
+    def log_in(self):
+        """As ann."""
+        page = self.page
+        self.assertEqual(page.text(".actions"), "")
+        page.run("document.querySelector('#login form').reset()")
+        page.click("#account")
+        page.press(f"ann{browsers.TAB}secret")
+        page.review("login")
+        page.press(browsers.ENTER)
+        page.wait_for("#account", "ann")
+
+    def assert_offers(self, opener, *labels):
+        """The panel of a resource or a node has exactly these buttons."""
+        page = self.page
+        page.click(f'#grid [data-key="{opener}"]')
+        labs.wait_until(lambda: tuple(page.text("#drawer .actions button").splitlines()) == labels, SETTLE_SECONDS,
+                        lambda: f"{opener} offers {labels}: {page.text('#drawer .actions')}")
+        page.click("#drawer-close")
+
+    def systole(self, command):
+        """Changes the cluster from a shell."""
+        self.node.run(f"systole {command} --yes --allow-interruption")
+
     def act(self, opener, label, *plan):
         """Opens a resource or a node, and carries out one of its actions."""
         page = self.page
@@ -224,12 +249,7 @@ class Page(ActionsTest):
     def test_a_person_moves_a_service_drains_a_node_and_looks_back(self):
         """The page offers actions only while it shows the present of a node with quorum."""
         page = self.page
-        self.assertEqual(page.text(".actions"), "")
-        page.click("#account")
-        page.press(f"ann{browsers.TAB}secret")
-        page.review("login")
-        page.press(browsers.ENTER)
-        page.wait_for("#account", "ann")
+        self.log_in()
         before = time.time()
         time.sleep(1.5)
         self.act("resource/web", "Move to node2", "from node1 to node2", "Expected downtime")
@@ -249,10 +269,24 @@ class Page(ActionsTest):
                  "slider.dispatchEvent(new Event('input'))", int(before) + 1)
         page.wait_for("#past", "This is the cluster as it was")
         page.wait_for('#grid [data-resource="service"] [data-on="node1"]', "Here")
-        self.assertEqual((page.text(".actions button"), "Standby" in page.text("#grid thead")), ("", False))
+        self.assertEqual((page.text(".actions button"), "Drained" in page.text("#grid thead")), ("", False))
+        page.wait_for("#recent", "started on")
+        self.assertNotIn("ann", page.text("#recent"), "the later incidents are left out")
         page.review("past")
+        page.press("/")
+        self.assertEqual(page.run("return document.activeElement.id"), "search", "the slider passes the key on")
+        page.run("const field = document.getElementById('time-field'); field.focus(); field.value = '2999-01-01T00:00:01';"
+                 "field.dispatchEvent(new Event('change'))")
+        page.wait_for("#connection", "Live")
+        self.assertTrue(page.run("return document.getElementById('time-field').validationMessage"))
+        page.click("#search")
+        self.assertEqual(page.run("return document.getElementById('time-field').checkVisibility()"), False)
+        page.run("const slider = document.getElementById('time-slider'); slider.value = arguments[0];"
+                 "slider.dispatchEvent(new Event('input'))", int(before) + 1)
+        page.wait_for("#connection", "Past")
         page.click("#time-now")
-        page.wait_for("#grid thead", "Standby")
+        page.wait_for("#recent", "ann ran systole move")
+        page.wait_for("#grid thead", "Drained")
         page.wait_for("#cluster-actions", "Undo the last change")
 
     def check_obstacles(self):
@@ -269,3 +303,80 @@ class Page(ActionsTest):
         self.assertEqual(page.text(".actions button"), "")
         self.dashboard.stop()
         page.wait_for("#cluster-actions", "This page is stale")
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_the_page_offers_what_can_work_and_says_what_has_happened(self):
+        """The steps share a cluster and a browser."""
+        self.log_in()
+        self.check_stopped_member()
+        self.check_restart()
+        self.check_maintenance()
+        self.check_logout()
+
+    def check_stopped_member(self):
+        """The service can be completed again, and the history calls the time a stop."""
+        page = self.page
+        self.act("resource/service", "Stop", "1 resource will stop and stay stopped")
+        page.wait_for("#services", "service stopped (disabled)")
+        self.act("resource/web", "Start", "Start service")
+        page.wait_for("#recent", "stopped for")
+        self.assertEqual(page.text("#recent .phases"), "")
+        page.click('#cluster-actions [data-key="Undo the last change"]')
+        page.wait_for("#action", "1 resource will stop and stay stopped")
+        page.click("#action-close")
+
+    def check_restart(self):
+        """It is one incident."""
+        self.act("resource/web", "Restart", "2 resources will be interrupted")
+        self.page.wait_for("#recent .entry:first-child", "ann ran systole restart → service, address restarted on node1")
+        self.assertEqual(self.page.text("#recent").count("systole restart"), 1)
+
+    def check_maintenance(self):
+        """Each button ends the maintenance where it was begun."""
+        page = self.page
+        self.systole("maintenance on node2")
+        self.assert_offers("resource/web", "Move to node3", "Restart", "Stop", "Clean up", "Begin maintenance")
+        self.assert_offers("node/node2", "End maintenance")
+        self.systole("maintenance off node2")
+        for name, label in (("node1", "End maintenance of node1"), ("", "End cluster maintenance")):
+            self.systole(f"maintenance on {name}")
+            for resource in ("web", "service"):
+                self.assert_offers(f"resource/{resource}", "Clean up", label)
+            self.systole(f"maintenance off {name}")
+        self.systole("maintenance on web")
+        self.assert_offers("resource/web", "Clean up", "End maintenance")
+        self.assert_offers("resource/service", "Clean up", "End maintenance of web")
+        page.edit_statuses("for (const each of status.problems) each.repair ??= each.resource && 'systole maintenance off web'")
+        page.wait_for("#banner [data-action]", "systole maintenance off web")
+        page.review("repair")
+        page.click('#banner [data-key="systole maintenance off web"]')
+        page.wait_for("#action-confirm", "Apply")
+        page.click("#action-confirm")
+        page.wait_for("#action", "settled as predicted")
+        page.click("#action-close")
+        self.assert_offers("resource/web", "Move to node2", "Move to node3", "Restart", "Stop", "Clean up", "Begin maintenance")
+
+    def check_logout(self):
+        """The page keeps a login that the server still has, and drops one that a restart has ended."""
+        page = self.page
+
+        def block(*urls):
+            for command, parameters in (("Network.enable", {}), ("Network.setBlockedURLs", {"urls": urls})):
+                page.call("/goog/cdp/execute", {"cmd": command, "params": parameters})
+        block("*/actions/logout")
+        page.click("#account")
+        page.wait_for("#logout", "Cannot log out")
+        self.assertIn("ann", page.text("#account"))
+        page.review("logout")
+        block()
+        page.click("#account")
+        page.wait_for("#logout", "You have logged out")
+        self.log_in()
+        self.assertEqual(page.text("#logout"), "")
+        self.node.install("token", self.dashboard.token)
+        self.dashboard.stop()
+        page.wait_for("#cluster-actions", "This page is stale")
+        with browsers.network_of(self.node):
+            NodeDashboard(self.node, "--user", "nobody", "--allow-actions", "--token-file", "/srv/token", port=self.dashboard.port)
+        page.wait_for("#connection", "Live")
+        page.wait_for("#account", "Log in")

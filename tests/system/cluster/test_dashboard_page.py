@@ -1,12 +1,15 @@
 """The dashboard's page in headless Chromium, on a running cluster."""
 
+import json
 import os
+import re
 import signal
 import unittest
 import xml.etree.ElementTree as ET
 
 from tests.harness import browser as browsers
 from tests.harness import flaky
+from tests.harness import lab as labs
 from tests.harness.cluster import configuration, dummy
 from tests.harness.operated import OperatedTest
 from tests.system.cluster.node_dashboard import NodeDashboard
@@ -22,6 +25,16 @@ PROXY = """events {{}}
 pid /srv/nginx.pid;
 http {{ server {{ listen 127.0.0.1:8080; location /cluster/ {{ proxy_pass http://127.0.0.1:{port}/; }} }} }}"""
 LARGE_NODES, LARGE_RESOURCES = 32, 1000
+SAVED = ("--xml-file", "/srv/saved.xml")
+MIRRORED = f"""<group id="web">
+  <primitive id="web-address" class="ocf" provider="systole" type="ip"><instance_attributes id="web-address-values">
+    <nvpair id="web-ip" name="ip" value="10.99.0.100"/></instance_attributes></primitive>
+  {dummy("web-server", "ocf:heartbeat:nginx", meta=[("target-role", "Stopped")])}</group>
+<group id="mail">{dummy("mail-server")}</group>
+<clone id="mail-mirror"><meta_attributes id="mail-meta"><nvpair id="mail-promotable" name="promotable" value="true"/>
+  <nvpair id="mail-copies" name="clone-max" value="2"/></meta_attributes>
+  <primitive id="mail-drbd" class="ocf" provider="systole" type="mirror"><instance_attributes id="mail-values">
+    <nvpair id="mail-name" name="resource" value="mail"/></instance_attributes></primitive></clone>"""
 
 
 def cell(resource, node):
@@ -39,6 +52,21 @@ def large_cib():
             meta = ET.SubElement(resource, "meta_attributes", id=f"{resource.get('id')}-meta")
             ET.SubElement(meta, "nvpair", id=f"{resource.get('id')}-role", name="target-role", value="Stopped")
     return ET.tostring(cib, encoding="unicode")
+
+
+def mirrored_cib(state, report):
+    """A CIB in which nothing has started yet, and node3 is drained. `state` is of node2's copy, and `report` of node1's."""
+    values = {1: {"master-mail-drbd": 10, "systole-mirror-mail": "current", "systole-copy-mail": f"1 peer=node2 primary {report}"},
+              2: {"master-mail-drbd": 5, "systole-mirror-mail": state, "systole-copy-mail": "1 peer=node1"},
+              3: {"standby": "on"}}
+    nodes = "".join(
+        f'<node_state id="{n}" uname="node{n}" in_ccm="true" crmd="online" join="member" expected="member">'
+        f'<transient_attributes id="{n}"><instance_attributes id="status-{n}">'
+        + "".join(f'<nvpair id="status-{n}-{name}" name="{name}" value="{value}"/>' for name, value in pairs.items())
+        + "</instance_attributes></transient_attributes></node_state>" for n, pairs in values.items())
+    with_copy = '<rsc_colocation id="on-copy" rsc="mail" with-rsc="mail-mirror" with-rsc-role="Promoted" score="INFINITY"/>'
+    return ('<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">'
+            f"{configuration(MIRRORED, with_copy)}<status>{nodes}</status></cib>")
 
 
 class PageTest(OperatedTest):
@@ -75,6 +103,20 @@ class PageTest(OperatedTest):
         traces = self.browser.run("return [window.attacked, document.body.querySelector('main img, dialog img, script')]")
         self.assertEqual(traces, [None, None], selector)
 
+    def assert_problems_shown(self, *source):
+        """The banner has the messages of `systole status`, and no others."""
+        def messages():
+            status = json.loads(self.node.run("systole", "status", "--output-as=json", *source, check=False).stdout)
+            return sorted(each["message"] for each in status["problems"])
+        labs.wait_until(lambda: self.problems() == messages(), 60, lambda: f"the page has {messages()}, and not {self.problems()}")
+        self.assertTrue(self.problems())
+
+    def problems(self):
+        """The visible messages of the banner, after it was expanded, without their times."""
+        self.browser.run("document.querySelector('#banner details:not([open]) summary')?.click();"
+                         "return new Promise((done) => setTimeout(done))")
+        return sorted(re.sub(r" since [-\d :]+$", "", line) for line in self.browser.text("#banner li").splitlines() if line)
+
     def test_the_page_follows_the_cluster_without_a_reload(self):
         """The steps share a cluster and a browser, which take longer to start than the steps take."""
         self.form(RESOURCES, CONSTRAINTS)
@@ -95,7 +137,7 @@ class PageTest(OperatedTest):
         page.wait_for("#banner h1", "Healthy")
         page.wait_for(cell("service", "node2"), "Here")
         self.assertRegex(page.text("#services tbody"),
-                         r"^web\s+Running\s+node2\s+(ready|unknown)\s+db\s+Running 3/3\s+node1, node2, node3\s+ready\s*$")
+                         r"^web\s+Running\s+node2\s+(ready|unknown(\s+.+)??)\s+db\s+Running 3/3\s+node1, node2, node3\s+ready\s*$")
         page.wait_for(cell("db", "node1"), "Promoted")
         page.wait_for(cell("db", "node3"), "Unpromoted")
         self.assertEqual(page.text("#stale, #no-quorum, #failures, #partial"), "")
@@ -136,7 +178,7 @@ class PageTest(OperatedTest):
 
         self.settle()
         self.until(lambda: not page.text("#planned"), "the page shows the end of the recovery")
-        page.wait_for("#services", "Operation failed")
+        page.wait_for("#services", "operation failed")
         self.node.run("crm_attribute", "--node", "node1", "--name", "note", "--update", HOSTILE)
         page.click('#grid [data-node="node1"]')
         self.assert_hostile_text("#drawer table")
@@ -198,6 +240,8 @@ class PageTest(OperatedTest):
         self.browser.wait_for("#no-quorum", "This node has no quorum")
         self.browser.wait_for(cell("service", "node3"), "Unknown")
         self.assertIn("No quorum", self.browser.run("return document.title"))
+        self.browser.wait_for("#services", "Unknown")
+        self.assert_problems_shown()
 
     def check_stale_connection(self):
         """A stopped server keeps its connections open, so only the missing pings reveal it."""
@@ -242,6 +286,130 @@ class PageTest(OperatedTest):
         page.wait_for("#banner h1", "Degraded")
         page.call("/window", {"handle": first})
         page.wait_for("#banner h1", "Degraded")
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_a_problem_that_begins_without_a_change_of_the_cib(self):
+        """The status waits some seconds after a promotion for the scores of the standbys."""
+        self.form()
+        self.open_page()
+        self.load(configuration(RESOURCES, CONSTRAINTS))
+        self.browser.wait_for(cell("db", "node1"), "Promoted")
+        for name in ("node2", "node3"):
+            self.node.run(f"crm_attribute --node {name} --lifetime reboot --name master-store --delete")
+        self.browser.wait_for("#banner", "db has no standby")
+        self.assert_problems_shown()
+
+    def save_mirrored(self, state, report):
+        """Writes /srv/saved.xml, in which the resources of mirrored_cib() have started."""
+        (self.node.directory / "srv/saved.xml").write_text(mirrored_cib(state, report))
+        for _ in range(2):
+            self.node.run("crm_simulate --simulate --xml-file /srv/saved.xml --save-output /srv/next.xml && cp /srv/next.xml /srv/saved.xml")
+
+    def test_the_page_says_what_the_status_says(self):
+        """The steps share a browser, and a saved CIB with a mirror."""
+        self.node.boot(manager=False)
+        self.save_mirrored("syncing 40", "")
+        self.open_page(*SAVED)
+        self.check_services_and_mirror()
+        self.check_search()
+        self.check_keys_and_back()
+        self.check_every_kind_of_problem()
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_the_server_restarts_while_the_page_is_open(self):
+        """First with the same token, and then with a new one."""
+        self.node.boot(manager=False)
+        self.save_mirrored("current", "")
+        self.open_page(*SAVED, "--token-file", "/srv/token")
+        self.check_restarted_server()
+        self.check_new_token()
+
+    def check_services_and_mirror(self):
+        """A member of web is stopped, and a copy of mail is not current."""
+        page = self.browser
+        self.assert_problems_shown(*SAVED)
+        status = json.loads(self.node.run("systole", "status", "--output-as=json", *SAVED, check=False).stdout)
+        for row, service in enumerate(status["services"], 1):
+            for field in ("name", "notes", "mirror_summary", "standby_reason"):
+                self.assertIn(service.get(field) or "", page.text(f"#services tbody tr:nth-child({row})"))
+        self.assertRegex(page.text("#services"), r"(?s)web\s+Partly stopped.*web-server stopped \(disabled\).*node2 syncing, 40 %")
+        self.assertEqual(page.text("#services .good, #grid [data-resource=web] .state .good"), "")
+        self.assertRegex(page.text("#mirrors"), r"(?s)mail on node1\s+Current.*mail on node2\s+Syncing, 40 %")
+        page.wait_for('#grid [data-node="node3"]', "Drained")
+        page.review("mirror")
+
+    def check_search(self):
+        """The services and the resources agree on what is found."""
+        page = self.browser
+        for query, rows in (("10.99.0.100", ["web", "web-address", "web-server"]), ("nginx", ["web", "web-server"])):
+            page.press("/" + query)
+            self.assertEqual((page.text("#services tbody b"), self.rows()), ("web", rows))
+            page.press(browsers.ESCAPE)
+        page.press("6")
+        page.wait_for("#what-if-matrix", "web-address cannot run on node")
+        page.review("what-if")
+        page.resize(400, 800)
+        edges = page.run("return [...document.querySelectorAll('#what-if td')].map((each) => each.getBoundingClientRect().right)")
+        self.assertLessEqual(max(edges), 400, "a phone shows all columns")
+        page.resize(1440, 900)
+        page.press("/absent")
+        page.wait_for("#what-if-matrix", "No service or failure matches")
+        page.press(browsers.ESCAPE)
+
+    def check_keys_and_back(self):
+        """Esc has left the search field, and Back changes nothing behind a panel."""
+        page = self.browser
+        page.press("1")
+        page.wait_for("#services", "mail")
+        page.click('#services [data-resource="web"]')
+        page.wait_for("#drawer", "web-server stopped (disabled)")
+        page.call("/back", {})
+        page.wait_for("#what-if", "What if")
+        self.assertEqual(page.text("dialog"), "")
+        page.press("1")
+
+    def restart_server(self, *options):
+        """The new server has the port of the old one."""
+        self.dashboard.stop()
+        self.browser.wait_for("#stale", "This page is stale")
+        with browsers.network_of(self.node):
+            self.dashboard = NodeDashboard(self.node, *SAVED, *options, port=self.dashboard.port)
+
+    def check_restarted_server(self):
+        """The page shows what has happened meanwhile, without a reload."""
+        page = self.browser
+        self.save_mirrored("disconnected", "writes-wait")
+        self.restart_server("--token-file", "/srv/token")
+        page.wait_for("#banner h1", "Down")
+        self.assertEqual((page.text("#connection"), page.text("#stale"), page.run("return window.sameDocument")), ("Live", "", True))
+        self.assert_problems_shown(*SAVED)
+        self.assertEqual(page.text("#services .good, #mirrors .good"), "")
+        page.review("writes-wait")
+
+    def check_every_kind_of_problem(self):
+        """No CIB has all kinds at once, so they are put into the status on its way. A later release may add one."""
+        schema = json.loads((labs.SOURCE / "schemas/api/status-1.schema.json").read_text())
+        kinds = [*schema["$defs"]["problem"]["properties"]["kind"]["enum"], "of_a_later_release"]
+        subjects = ((None, None), ("web", None), (None, "node2"), ("mail", "node1"))
+        problems = [{"kind": kind, "severity": "down" if resource else "degraded", "resource": resource, "node": node, "since": None,
+                     "degrades": node is None, "repair": node and f"systole resume {node}",
+                     "message": f"web has {kind} with {resource} on {node} (run systole resume {node})"}
+                    for kind in kinds for resource, node in subjects]
+        self.browser.edit_statuses(f"status.problems = {json.dumps(problems)};"
+                                   "status.services[0].standby_reason = 'node2 has not reported'")
+        self.browser.wait_for("#banner", f"{len(problems)} problems")
+        self.assertEqual(self.problems(), sorted(each["message"] for each in problems))
+        self.browser.wait_for("#services", "node2 has not reported")
+
+    def check_new_token(self):
+        """A server without a token file has a new token after its restart."""
+        page = self.browser
+        self.restart_server()
+        page.wait_for("#stale", "The server refused the token")
+        page.call("/refresh", {})
+        page.wait_for("form", "Token")
+        self.assertEqual(page.run("return getComputedStyle(document.querySelector('form')).borderTopStyle"), "solid")
+        page.review("token")
 
     def test_a_large_cluster_without_history(self):
         """The node's cluster manager has never run, so only a saved CIB can be shown."""
