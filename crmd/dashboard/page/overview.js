@@ -21,11 +21,11 @@ function shortList(key, items, render, shown = SHOWN) {
 function problemText(problem) {
   const kind = problem.resource ? "resource" : "node";
   const button = !problem.repair_node && commandButton(problem.repair);
-  const at = button ? problem.message.lastIndexOf(problem.repair) : -1;
-  const parts = (at < 0 ? problem.message : problem.message.slice(0, at)).split(/([\w.:-]*\w)/);
+  const at = button ? problem.shown.lastIndexOf(problem.repair) : -1;
+  const parts = (at < 0 ? problem.shown : problem.shown.slice(0, at)).split(/([\w.:-]*\w)/);
   const name = parts.indexOf(problem[kind]);
   if (name >= 0) parts[name] = el("b", opener(kind, problem[kind]));
-  return [parts, at < 0 ? button && [" ", button] : [button, problem.message.slice(at + problem.repair.length)]];
+  return [parts, at < 0 ? button && [" ", button] : [button, problem.shown.slice(at + problem.repair.length)]];
 }
 
 /** A lost node or lost quorum explains the resources that are down, so a long list must not hide it. */
@@ -36,19 +36,19 @@ function causesFirst(problems) {
 }
 
 function problemLine(problem) {
-  const look = problem.degrades === false ? { tone: "info", icon: "question", text: "Note" } : HEALTH[problem.severity] ?? HEALTH.degraded;
+  const look = HEALTH[problem.severity] ?? HEALTH.degraded;
   return [el(`span.mark.${look.tone}`, { role: "img", "aria-label": look.text }, icon(look.icon)),
     el("span", problemText(problem), problem.since && el("span.muted", ` since ${clock(problem.since)}`))];
 }
 
 export function showBanner(status) {
   const look = HEALTH[status.health] ?? HEALTH.degraded;
-  let summary = count(status.problems.length, "problem");
-  if (!status.problems.length) summary = status.resources.length ? "Everything that should run is running." : "No resources are configured.";
+  const problems = status.problems.filter((each) => each.shown);
+  const summary = problems.length ? count(problems.length, "problem") : status.resources.length ? "Everything that should run is running." : "No resources are configured.";
   byId("banner").className = `live ${look.tone}`;
   fill(byId("banner"),
     el("div.verdict", el("span.emblem", icon(look.icon)), el("div", el("h1", look.text), el("p", summary))),
-    status.problems.length > 0 && el("div.problems", shortList("problems", causesFirst(status.problems), problemLine, PHONE.matches ? 1 : SHOWN)));
+    problems.length > 0 && el("div.problems", shortList("problems", causesFirst(problems), problemLine, PHONE.matches ? 1 : SHOWN)));
   byId("partial").hidden = !status.partial;
   byId("no-quorum").hidden = status.cluster.quorate;
 }

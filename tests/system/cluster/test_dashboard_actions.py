@@ -346,7 +346,6 @@ class Page(ActionsTest):
         self.systole("maintenance on web")
         self.assert_offers("resource/web", "Clean up", "End maintenance")
         self.assert_offers("resource/service", "Clean up", "End maintenance of web")
-        page.edit_statuses("for (const each of status.problems) each.repair ??= each.resource && 'systole maintenance off web'")
         page.wait_for("#banner [data-action]", "systole maintenance off web")
         page.review("repair")
         page.click('#banner [data-key="systole maintenance off web"]')
@@ -354,7 +353,8 @@ class Page(ActionsTest):
         page.click("#action-confirm")
         page.wait_for("#action", "settled as predicted")
         page.click("#action-close")
-        self.assert_offers("resource/web", "Move to node2", "Move to node3", "Restart", "Stop", "Clean up", "Begin maintenance")
+        self.assert_offers("resource/web", "Move to node2", "Move to node3", "Restart", "Stop", "Clean up",
+                           "Begin maintenance")
 
     def check_logout(self):
         """The page keeps a login that the server still has, and drops one that a restart has ended."""
@@ -377,6 +377,7 @@ class Page(ActionsTest):
         self.dashboard.stop()
         page.wait_for("#cluster-actions", "This page is stale")
         with browsers.network_of(self.node):
-            NodeDashboard(self.node, "--user", "nobody", "--allow-actions", "--token-file", "/srv/token", port=self.dashboard.port)
+            NodeDashboard(self.node, "--user", "nobody", "--allow-actions", "--token-file", "/srv/token",
+                          port=self.dashboard.port)
         page.wait_for("#connection", "Live")
         page.wait_for("#account", "Log in")

@@ -56,7 +56,8 @@ def large_cib():
 
 def mirrored_cib(state, report):
     """A CIB in which nothing has started yet, and node3 is drained. `state` is of node2's copy, and `report` of node1's."""
-    values = {1: {"master-mail-drbd": 10, "systole-mirror-mail": "current", "systole-copy-mail": f"1 peer=node2 primary {report}"},
+    values = {1: {"master-mail-drbd": 10, "systole-mirror-mail": "current",
+                  "systole-copy-mail": f"1 peer=node2 primary {report}"},
               2: {"master-mail-drbd": 5, "systole-mirror-mail": state, "systole-copy-mail": "1 peer=node1"},
               3: {"standby": "on"}}
     nodes = "".join(
@@ -69,7 +70,7 @@ def mirrored_cib(state, report):
             f"{configuration(MIRRORED, with_copy)}<status>{nodes}</status></cib>")
 
 
-class PageTest(OperatedTest):
+class BrowserTest(OperatedTest):
     """The dashboard and the browser run on node1."""
 
     def setUp(self):
@@ -107,8 +108,8 @@ class PageTest(OperatedTest):
         """The banner has the messages of `systole status`, and no others."""
         def messages():
             status = json.loads(self.node.run("systole", "status", "--output-as=json", *source, check=False).stdout)
-            return sorted(each["message"] for each in status["problems"])
-        labs.wait_until(lambda: self.problems() == messages(), 60, lambda: f"the page has {messages()}, and not {self.problems()}")
+            return sorted(each["shown"] for each in status["problems"] if each["shown"])
+        labs.wait_until(lambda: self.problems() == messages(), 60, lambda: f"{self.problems()} become {messages()}")
         self.assertTrue(self.problems())
 
     def problems(self):
@@ -116,6 +117,10 @@ class PageTest(OperatedTest):
         self.browser.run("document.querySelector('#banner details:not([open]) summary')?.click();"
                          "return new Promise((done) => setTimeout(done))")
         return sorted(re.sub(r" since [-\d :]+$", "", line) for line in self.browser.text("#banner li").splitlines() if line)
+
+
+class PageTest(BrowserTest):
+    """A running cluster."""
 
     def test_the_page_follows_the_cluster_without_a_reload(self):
         """The steps share a cluster and a browser, which take longer to start than the steps take."""
@@ -137,7 +142,8 @@ class PageTest(OperatedTest):
         page.wait_for("#banner h1", "Healthy")
         page.wait_for(cell("service", "node2"), "Here")
         self.assertRegex(page.text("#services tbody"),
-                         r"^web\s+Running\s+node2\s+(ready|unknown(\s+.+)??)\s+db\s+Running 3/3\s+node1, node2, node3\s+ready\s*$")
+                         r"^web\s+Running\s+node2\s+(ready|unknown(\s+.+)??)\s+"
+                         r"db\s+Running 3/3\s+node1, node2, node3\s+ready\s*$")
         page.wait_for(cell("db", "node1"), "Promoted")
         page.wait_for(cell("db", "node3"), "Unpromoted")
         self.assertEqual(page.text("#stale, #no-quorum, #failures, #partial"), "")
@@ -299,11 +305,15 @@ class PageTest(OperatedTest):
         self.browser.wait_for("#banner", "db has no standby")
         self.assert_problems_shown()
 
+
+class SavedPageTest(BrowserTest):
+    """A saved CIB."""
+
     def save_mirrored(self, state, report):
         """Writes /srv/saved.xml, in which the resources of mirrored_cib() have started."""
         (self.node.directory / "srv/saved.xml").write_text(mirrored_cib(state, report))
         for _ in range(2):
-            self.node.run("crm_simulate --simulate --xml-file /srv/saved.xml --save-output /srv/next.xml && cp /srv/next.xml /srv/saved.xml")
+            self.node.run("cd /srv && crm_simulate --simulate --xml-file saved.xml --save-output next && cp next saved.xml")
 
     def test_the_page_says_what_the_status_says(self):
         """The steps share a browser, and a saved CIB with a mirror."""
@@ -329,10 +339,12 @@ class PageTest(OperatedTest):
         page = self.browser
         self.assert_problems_shown(*SAVED)
         status = json.loads(self.node.run("systole", "status", "--output-as=json", *SAVED, check=False).stdout)
+        self.assertTrue(status["services"][0]["standby_reason"])
         for row, service in enumerate(status["services"], 1):
             for field in ("name", "notes", "mirror_summary", "standby_reason"):
-                self.assertIn(service.get(field) or "", page.text(f"#services tbody tr:nth-child({row})"))
-        self.assertRegex(page.text("#services"), r"(?s)web\s+Partly stopped.*web-server stopped \(disabled\).*node2 syncing, 40 %")
+                self.assertIn(service[field] or "", page.text(f"#services tbody tr:nth-child({row})"))
+        self.assertRegex(page.text("#services"),
+                         r"(?s)web\s+Partly stopped.*web-server stopped \(disabled\).*node2 syncing, 40 %")
         self.assertEqual(page.text("#services .good, #grid [data-resource=web] .state .good"), "")
         self.assertRegex(page.text("#mirrors"), r"(?s)mail on node1\s+Current.*mail on node2\s+Syncing, 40 %")
         page.wait_for('#grid [data-node="node3"]', "Drained")
@@ -381,7 +393,8 @@ class PageTest(OperatedTest):
         self.save_mirrored("disconnected", "writes-wait")
         self.restart_server("--token-file", "/srv/token")
         page.wait_for("#banner h1", "Down")
-        self.assertEqual((page.text("#connection"), page.text("#stale"), page.run("return window.sameDocument")), ("Live", "", True))
+        self.assertEqual((page.text("#connection"), page.text("#stale")), ("Live", ""))
+        self.assertTrue(page.run("return window.sameDocument"))
         self.assert_problems_shown(*SAVED)
         self.assertEqual(page.text("#services .good, #mirrors .good"), "")
         page.review("writes-wait")
@@ -391,15 +404,14 @@ class PageTest(OperatedTest):
         schema = json.loads((labs.SOURCE / "schemas/api/status-1.schema.json").read_text())
         kinds = [*schema["$defs"]["problem"]["properties"]["kind"]["enum"], "of_a_later_release"]
         subjects = ((None, None), ("web", None), (None, "node2"), ("mail", "node1"))
-        problems = [{"kind": kind, "severity": "down" if resource else "degraded", "resource": resource, "node": node, "since": None,
-                     "degrades": node is None, "repair": node and f"systole resume {node}",
-                     "message": f"web has {kind} with {resource} on {node} (run systole resume {node})"}
+        problems = [{"kind": kind, "severity": "down" if resource else "degraded", "resource": resource, "node": node,
+                     "since": None, "repair": node and f"systole resume {node}", "message": "a part of what is shown",
+                     "shown": f"web has {kind} with {resource} on {node} (run systole resume {node})"}
                     for kind in kinds for resource, node in subjects]
-        self.browser.edit_statuses(f"status.problems = {json.dumps(problems)};"
-                                   "status.services[0].standby_reason = 'node2 has not reported'")
+        merged = {**problems[0], "shown": None}
+        self.browser.edit_statuses(f"status.problems = {json.dumps([*problems, merged])}")
         self.browser.wait_for("#banner", f"{len(problems)} problems")
-        self.assertEqual(self.problems(), sorted(each["message"] for each in problems))
-        self.browser.wait_for("#services", "node2 has not reported")
+        self.assertEqual(self.problems(), sorted(each["shown"] for each in problems))
 
     def check_new_token(self):
         """A server without a token file has a new token after its restart."""
