@@ -29,16 +29,11 @@ const downtimeText = ({ milliseconds, lower_bound: isLeast }) => `${isLeast ? "a
 function downtimeSummary(plan) {
   const interruptions = plan.actions.filter((each) => each.interrupts && !each.blocked);
   if (!interruptions.length) return !plan.objections.length && notice("good", "No service is interrupted.");
-  // The plan of a restart ends with the stops. The placement names the instances of most clones without their numbers.
-  const placed = new Set(plan.placement.map((each) => each.resource));
-  const stays = (each) => each.kind === "stop" && current.action !== "restart" && !placed.has(each.resource) && !placed.has(each.resource.split(":")[0]);
-  const resources = (steps) => count(new Set(steps.map((each) => each.resource)).size, "resource");
-  const [stops, others] = [interruptions.filter(stays), interruptions.filter((each) => !stays(each))];
-  const known = others.map((each) => each.downtime).filter(Boolean);
+  const known = interruptions.map((each) => each.downtime).filter(Boolean);
   const longest = { milliseconds: Math.max(...known.map((each) => each.milliseconds)),
-    lower_bound: known.length < others.length || known.some((each) => each.lower_bound) };
-  return notice("warn", [stops.length > 0 && `${resources(stops)} will stop and stay stopped. `,
-    others.length > 0 && `${resources(others)} will be interrupted. `, known.length > 0 && `Expected downtime: ${downtimeText(longest)}.`]);
+    lower_bound: known.length < interruptions.length || known.some((each) => each.lower_bound) };
+  const estimate = known.length ? ` Expected downtime: ${downtimeText(longest)}.` : "";
+  return notice("warn", `${count(new Set(interruptions.map((each) => each.resource)).size, "resource")} will be interrupted.${estimate}`);
 }
 
 function changeLines(change) {
@@ -54,11 +49,11 @@ function planParts(plan) {
   return [plan.refusal && notice("bad", `${sentence(plan.refusal)}.`),
     plan.objections.map((clause) => notice("bad", `Objection: ${clause}.`)),
     downtimeSummary(plan),
+    list("Notes", plan.warnings.filter((text) => !isShown(text))),
     list("Interruptions", plan.actions.filter((each) => each.interrupts && !each.blocked).map(step)),
     list("Other actions", plan.actions.filter((each) => !each.interrupts && !each.blocked).map(step)),
     list("Blocked actions", plan.actions.filter((each) => each.blocked).map(step)),
     list("Down afterwards", plan.down.map((each) => `${each.resource}: ${each.reason}`)),
-    list("Notes", plan.warnings.filter((text) => !isShown(text))),
     current.action === "cleanup" ? list("Failures to forget", plan.changes.map((each) => each.id))
       : disclosure("changes", count(plan.changes.length, "configuration change"), () => el("ul.items", plan.changes.map(changeLines)))];
 }

@@ -65,9 +65,7 @@ async function logIn(event) {
 
 /** The key stays valid until the server has forgotten it, so the page keeps the login until then. */
 async function logOut() {
-  const failure = await postAsUser("actions/logout", {}).then(() => null, (error) => error.message);
-  if (!failure) remember("");
-  if (!failure) show({ user: null });
+  const failure = await postAsUser("actions/logout", {}).then(() => { remember(""); show({ user: null }); }, (error) => error.message);
   Object.assign(byId("logout"), { hidden: false, className: `notice ${failure ? "bad" : "good"}` });
   fill(byId("logout"), failure ? `Cannot log out, so your login is still valid: ${failure}` : "You have logged out.");
 }

@@ -310,19 +310,20 @@ class Page(ActionsTest):
         self.log_in()
         self.check_stopped_member()
         self.check_restart()
+        self.check_plans()
         self.check_maintenance()
         self.check_logout()
 
     def check_stopped_member(self):
         """The service can be completed again, and the history calls the time a stop."""
         page = self.page
-        self.act("resource/service", "Stop", "1 resource will stop and stay stopped")
+        self.act("resource/service", "Stop", "service stays stopped")
         page.wait_for("#services", "service stopped (disabled)")
         self.act("resource/web", "Start", "Start service")
         page.wait_for("#recent", "stopped for")
         self.assertEqual(page.text("#recent .phases"), "")
         page.click('#cluster-actions [data-key="Undo the last change"]')
-        page.wait_for("#action", "1 resource will stop and stay stopped")
+        page.wait_for("#action", "service stays stopped")
         page.click("#action-close")
 
     def check_restart(self):
@@ -330,6 +331,23 @@ class Page(ActionsTest):
         self.act("resource/web", "Restart", "2 resources will be interrupted")
         self.page.wait_for("#recent .entry:first-child", "ann ran systole restart → service, address restarted on node1")
         self.assertEqual(self.page.text("#recent").count("systole restart"), 1)
+
+    def check_plans(self):
+        """Undo takes a move back, and a plan with an objection has no green verdict."""
+        page = self.page
+        self.systole("move web node2")
+        page.click('#cluster-actions [data-key="Undo the last change"]')
+        page.wait_for("#action", "from node2 to node1")
+        page.click("#action-confirm")
+        page.wait_for("#action", "settled as predicted")
+        page.click("#action-close")
+        self.assertEqual(self.where("service"), ["node1"])
+        page.click('#grid [data-key="resource/fencing"]')
+        page.click('#drawer [data-key="Stop"]')
+        page.wait_for("#action", "Objection")
+        self.assertEqual(page.text("#action .good"), "")
+        page.press(browsers.ESCAPE)
+        page.click("#drawer-close")
 
     def check_maintenance(self):
         """Each button ends the maintenance where it was begun."""
