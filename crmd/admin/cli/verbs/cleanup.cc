@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "crmd/admin/change/application.h"
 #include "crmd/admin/change/crm_resource.h"
@@ -79,7 +80,11 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope) {
   }
   const auto snapshot = cib_model::read_snapshot(cleaned.root(), preview.read_options);
   if (!snapshot) return snapshot.error();
-  preview.prediction = prediction::predict(*snapshot);
+  const auto unchanged = std::exchange(preview.prediction, prediction::predict(*snapshot));
+  if (!names.empty()) {
+    preview.background =
+        change::take_background(preview.prediction, unchanged, change::edited_resources(preview));
+  }
   preview.downtimes.assign(preview.prediction.steps.size(), std::nullopt);
   return {};
 }
