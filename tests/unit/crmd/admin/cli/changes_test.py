@@ -188,7 +188,8 @@ class ServicesFile(FileTest):
         self.change("maintenance on web-Dummy")
         self.assertIn("web is in maintenance", self.run_tool("systole apply services --yes --allow-interruption", 3))
         self.change("maintenance off web-Dummy")
-        self.assertRegex(self.change("apply services"), r"Stopping web-Dummy.\nCommitted.*\nChanging the configuration.\nCommitted")
+        self.assertRegex(self.change("apply services"),
+                         r"Stopping web-Dummy.\nCommitted.*\nChanging the configuration.\nCommitted")
 
     def test_a_former_dependent_outlives_a_pruned_service(self):
         """Its relation goes before the other service stops."""
