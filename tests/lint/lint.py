@@ -4,6 +4,7 @@
 Every message names the place and what to do instead. Exit status 1 when something was found.
 """
 
+import graphlib
 import pathlib
 import re
 import subprocess
@@ -245,6 +246,19 @@ def check_docs(files, problems):
                     problems.append(f"{document}:{number}: there is no {path}")
 
 
+def check_loops(texts, problems):
+    """The folders of crmd form a chain. LAYERS alone would allow a loop through a sub-folder or a single header."""
+    uses = {}
+    for name, text in texts.items():
+        if name.startswith("crmd/"):
+            own = name.split("/")[1]
+            uses.setdefault(own, set()).update(set(re.findall(r'^#include "crmd/(\w+)/', text, re.M)) - {own})
+    try:
+        graphlib.TopologicalSorter(uses).prepare()
+    except graphlib.CycleError as error:
+        problems.append(f"crmd: these folders include each other: {', '.join(sorted(set(error.args[1])))}; move what they share below them")
+
+
 def check_format(files, problems):
     sources = [str(f) for f in files if f.suffix in FORMATTED]
     for start in range(0, len(sources), 200):
@@ -260,6 +274,7 @@ def main():
     for path in files:
         if path.suffix in FORMATTED:
             check_file(path, problems)
+    check_loops({str(path): (ROOT / path).read_text(errors="replace") for path in files if path.suffix in FORMATTED}, problems)
     check_docs(files, problems)
     check_format(files, problems)
     print("\n".join(problems) if problems else f"lint: {len(files)} files, nothing found")

@@ -275,6 +275,14 @@ class StructureRules(unittest.TestCase):
         self.assertTrue(upward)
         self.assertEqual(downward, [])
 
+    def test_folders_may_not_include_each_other_through_sub_folders(self):
+        problems = []
+        texts = {"crmd/admin/cli/a.cc": '#include "crmd/survey/core/b.h"\n#include "crmd/admin/c.h"'}
+        lint.check_loops(texts, problems)
+        self.assertEqual(problems, [])
+        lint.check_loops({**texts, "crmd/survey/node/d.h": '#include "crmd/admin/machines/e.h"'}, problems)
+        self.assertIn("admin, survey", problems[0])
+
     def test_dashboard_and_commands_may_not_use_each_other(self):
         self.assertTrue(self.messages(lint.check_includes, "crmd/admin/cli/dashboard/a.cc", '#include "crmd/dashboard/b.h"'))
         self.assertTrue(self.messages(lint.check_includes, "crmd/dashboard/a.cc", '#include "crmd/admin/cli/explain/b.h"'))
