@@ -59,11 +59,12 @@ Json json_object(const view::View& view, const view::Problem& problem) {
                  {"node", json_value(problem.node)},
                  {"since", json_value(problem.since)},
                  {"message", problem.message},
-                 {"repair", cli::or_null(problem.command)},
+                 {"command", cli::or_null(problem.command)},
                  {"shown", cli::or_null(problem.shown)}};
   if (const auto& finding = problem.finding) {
     object["rule"] = finding->rule;
     object["subject"] = finding->subject;
+    object["repair"] = cli::or_null(finding->repair);
     object["repair_node"] = cli::or_null(finding->repair_node);
     object["accept"] = accept_command(view, {*finding});
     object["omitted"] = finding->omitted;

@@ -20,12 +20,12 @@ function shortList(key, items, render, shown = SHOWN) {
 /** The status's own message. The name of its subject opens the details, and a repair that the page can run is a button. */
 function problemText(problem) {
   const kind = problem.resource ? "resource" : "node";
-  const button = !problem.repair_node && commandButton(problem.repair);
-  const at = button ? problem.shown.lastIndexOf(problem.repair) : -1;
+  const button = !problem.repair_node && commandButton(problem.command);
+  const at = button ? problem.shown.lastIndexOf(problem.command) : -1;
   const parts = (at < 0 ? problem.shown : problem.shown.slice(0, at)).split(/([\w.:-]*\w)/);
   const name = parts.indexOf(problem[kind]);
   if (name >= 0) parts[name] = el("b", opener(kind, problem[kind]));
-  return [parts, at < 0 ? button && [" ", button] : [button, problem.shown.slice(at + problem.repair.length)]];
+  return [parts, at < 0 ? button && [" ", button] : [button, problem.shown.slice(at + problem.command.length)]];
 }
 
 /** A lost node or lost quorum explains the resources that are down, so a long list must not hide it. */

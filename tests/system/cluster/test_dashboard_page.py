@@ -405,7 +405,7 @@ class SavedPageTest(BrowserTest):
         kinds = [*schema["$defs"]["problem"]["properties"]["kind"]["enum"], "of_a_later_release"]
         subjects = ((None, None), ("web", None), (None, "node2"), ("mail", "node1"))
         problems = [{"kind": kind, "severity": "down" if resource else "degraded", "resource": resource, "node": node,
-                     "since": None, "repair": node and f"systole resume {node}", "message": "a part of what is shown",
+                     "since": None, "command": node and f"systole resume {node}", "message": "a part of what is shown",
                      "shown": f"web has {kind} with {resource} on {node} (run systole resume {node})"}
                     for kind in kinds for resource, node in subjects]
         merged = {**problems[0], "shown": None}
