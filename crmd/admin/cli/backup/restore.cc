@@ -13,6 +13,7 @@
 #include "crmd/admin/machines/new_node.h"
 #include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/services/kind.h"
+#include "crmd/survey/core/paths.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/witness_scope.h"
@@ -212,12 +213,14 @@ class Restoration {
       const NewNode& machine = machines_[i];
       auto files = services::files_to_write(*machine.session, backup_.nodes[i].files, runner_);
       if (!files) return files.error();
-      // The disk of a mirror may have been replaced since the backup.
+      // Since the backup, a mirror's disk may have been replaced, and a certificate renewed.
       std::erase_if(*files, [&](const services::StoredFile& file) {
+        const std::string& path = file.info.path;
+        const bool is_of_mirror =
+            path.starts_with("/etc/drbd.d/") && (path.ends_with(".res") || path.ends_with(".uuid"));
         return machine.state == NewNode::State::kRunning &&
-               file.info.path.starts_with("/etc/drbd.d/") &&
-               (file.info.path.ends_with(".res") || file.info.path.ends_with(".uuid")) &&
-               machine.session->read(file.info.path).value_or({});
+               (is_of_mirror || observer::is_certificate(path)) &&
+               machine.session->read(path).value_or({});
       });
       pending_.push_back(*std::move(files));
     }

@@ -113,6 +113,9 @@ TEST_F(ClusterCommands, AddAndBackupCarryWhatTheSurveyFinds) {
   given(cat("restore ", backup, kConsent));
   EXPECT_EQ(host("node1").text(kCertificate) + host("node2").text(kCertificate),
             "certificatecertificate");
+  for (const char* node : {"node1", "node2"}) host(node).put(kCertificate, "renewed");
+  given(cat("restore ", backup, kConsent));
+  EXPECT_EQ(host("node1").text(kCertificate), "renewed");
 }
 
 TEST_F(ClusterCommands, Links) {
