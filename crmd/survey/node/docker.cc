@@ -160,16 +160,21 @@ std::string ask_compose(Survey& survey, const Member& member, Caller caller,
       // The agent's own file is the last one.
       const std::string files = each.label("project.config_files");
       const std::string last = files.substr(files.rfind(',') + 1);
-      if (belongs_to_project(survey, each, member.name) && last.ends_with(".override"))
-        return read_text(last.substr(0, last.rfind('.')) + ".parts-1");
+      if (!belongs_to_project(survey, each, member.name) || !last.ends_with(".override")) continue;
+      std::string parts = read_text(last.substr(0, last.rfind('.')) + ".parts-1");
+      if (!parts.empty()) return parts;
     }
-    return "";
+    return base::cat("unclear the files of ", member.name,
+                     " are not known until the cluster starts it again");
   }
   // Compose is slow, so it is asked again only after a change.
   const std::string folder(folder_of(file.path));
-  std::string state = base::join(list_folder(folder, kMostFiles), "\n");
-  for (const std::string& path : {file.path, folder + "/.env"})
-    state += survey.describe_file(path, true).digest;
+  std::string state = survey.describe_file(file.path, true).digest;
+  for (const std::string& path : list_folder(folder, kMostFiles)) {
+    state += path;
+    if (path.ends_with(".yml") || path.ends_with(".yaml") || path.ends_with(".env"))
+      state += survey.describe_file(path, true).digest;
+  }
   const auto facts = survey.queries().ask(
       {{ocf::agent_path({"ocf", "systole", "compose"}).value_or(""), "survey"},
        std::chrono::minutes(30),
