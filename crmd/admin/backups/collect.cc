@@ -8,8 +8,8 @@ namespace systole::crmd::backups {
 namespace {
 
 base::Result<SavedNode> save_node(machines::Machine& node, xml::Element configuration,
-                                  machines::Machine& own) {
-  auto files = services::read_cluster_files(node, configuration, own);
+                                  machines::Machine& own, machines::Runner& runner) {
+  auto files = services::read_cluster_files(node, configuration, own, runner);
   const auto sbd = files ? node.attempt({{"systemctl", "is-enabled", "sbd"}}) : files.error();
   if (!sbd) return sbd.error();
   return SavedNode{node.name(), sbd->code == 0, *std::move(files)};
@@ -25,12 +25,12 @@ base::Result<void> make_backup(machines::RunningCluster& cluster, const std::str
   const xml::Element configuration = cib->root().first_child("configuration");
   if (!configuration) return {base::Errc::kInvalidArgument, "the CIB has no configuration"};
   if (xml::Element status = cib->root().first_child("status")) status.remove_children();
-  const auto here = save_node(**own, configuration, **own);
+  const auto here = save_node(**own, configuration, **own, runner);
   if (!here) return here.error();
   Backup backup{text::utc_text(history::current_time()), cib->indented()};
   for (const corosync_conf::Node& node : cluster.settings().nodes) {
     const auto session = cluster.session(node.name);
-    const auto saved = session ? save_node(**session, configuration, **own) : here;
+    const auto saved = session ? save_node(**session, configuration, **own, runner) : here;
     if (!saved) return saved.error();
     const bool is_usable =
         session && !services::content_of(saved->files, machines::kConfPath).empty();

@@ -163,14 +163,19 @@ std::vector<std::string> data_directories(xml::Element configuration) {
 }
 
 base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Element configuration,
-                                             machines::Machine& own) {
+                                             machines::Machine& own, machines::Runner& runner) {
   const auto conf = node.read(machines::kConfPath);
   const auto watched = conf ? machines::read_watched_paths(node) : conf.error();
   if (!watched) return watched.error();
   std::map<std::string, machines::FileInfo> found;
   Roots roots = roots_of(configuration, conf->value_or(""), *watched);
   auto needed = needed_files(node, configuration);
-  if (!needed && &node != &own) needed = needed_files(own, configuration);
+  if (!needed && &node != &own) {
+    runner.say(base::cat(
+        node.name(), " cannot say which files its services need, so it is saved with those that ",
+        own.name(), " needs: ", needed.error().message));
+    needed = needed_files(own, configuration);
+  }
   const auto inventory = needed ? take_inventory(node, *needed, roots) : needed.error();
   if (!inventory) return inventory.error();
   for (const auto& entry : *inventory) roots.insert(entry.first);

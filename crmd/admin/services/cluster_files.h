@@ -23,9 +23,9 @@ std::vector<std::string> data_directories(xml::Element configuration);
 
 /// Sorted by path, without the files in data_directories(), and with the folders above them.
 /// `configuration` is that of the CIB. If the survey fails on `node`, that of `own` names the
-/// files.
+/// files, and `runner` says so.
 base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Element configuration,
-                                             machines::Machine& own);
+                                             machines::Machine& own, machines::Runner& runner);
 
 /// kUnsafe for the first of `files` that read_cluster_files() would not have returned.
 base::Result<void> check_cluster_files(const StoredFiles& files, xml::Element configuration);

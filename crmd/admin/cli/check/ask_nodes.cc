@@ -32,7 +32,8 @@ base::Result<void> ask_agents(machines::Machine& node, const NodeQuestions& ques
         (report->state == State::kInvalid && questions.cloned.contains(request.resource));
     const bool was_validated = request.agent.standard == "ocf" && report->state != State::kMissing;
     if (is_excused && was_validated) report->state = State::kReady;
-    if (!report->program.empty() &&
+    // Systole's own agents differ during an upgrade, and the status shows the versions.
+    if (!report->program.empty() && request.agent.provider != "systole" &&
         std::ranges::count(questions.members, request.resource, &services::Member::id) > 0)
       answers.asked.try_emplace(report->program, machines::Depth::kItself);
     answers.agents.emplace(request.resource, *std::move(report));

@@ -51,7 +51,9 @@ void compare_service(const observer::Service& service, const observer::ClusterFa
   services::Comparison found = services::compare_nodes(service, cluster, source, nodes);
   for (const std::string& gap : found.gaps) gaps.insert(base::cat("The files on ", gap, "."));
   if (!found.is_complete)
-    gaps.insert(base::cat("Some files of ", service.name, ": the observer has not seen them all."));
+    gaps.insert(
+        base::cat("Some files of ", service.name, ": ",
+                  found.unseen.empty() ? "the observer has not seen them all" : found.unseen, "."));
   for (services::NodeFinding& each : found.findings) {
     if (serving == nodes.end() || service.is_cloned)
       services::repair_by_path(each, source.name(), each.node->name());

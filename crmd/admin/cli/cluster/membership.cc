@@ -123,9 +123,9 @@ Result<void> check_sbd_installed(Machine& member, Machine& newcomer) {
 /// corosync.conf is left out, and so is a file that names the member.
 Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Runner& runner) {
   const auto cib = machines::read_own_cib(member);
-  auto files =
-      cib ? services::read_cluster_files(member, cib->root().first_child("configuration"), member)
-          : cib.error();
+  auto files = cib ? services::read_cluster_files(member, cib->root().first_child("configuration"),
+                                                  member, runner)
+                   : cib.error();
   if (!files) return files.error();
   std::erase_if(*files, [&](const services::StoredFile& file) {
     if (cat("\n", file.content).find("\nPCMK_node_name=") == std::string::npos) return false;
