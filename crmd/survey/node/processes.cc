@@ -139,9 +139,18 @@ bool is_in_container(pid_t pid) {
 
 ProcessTable list_processes() {
   ProcessTable table;
+  std::map<pid_t, std::string> owners;
+  std::vector<pid_t> ownerless;
   for (const pid_t pid : all_pids()) {
-    if (const std::string owner = owner_of(pid).value_or(""); !owner.empty())
-      table[owner].push_back(pid);
+    const std::optional<std::string> owner = owner_of(pid);
+    if (!owner) continue;
+    (owner->empty() ? ownerless : table.by_owner[*owner]).push_back(pid);
+    if (!owner->empty()) owners.emplace(pid, *owner);
+  }
+  for (const pid_t pid : ownerless) {
+    const auto parent = status_number(read_text(proc_path(pid, "status")), "PPid").value_or(0);
+    const auto found = owners.find(static_cast<pid_t>(parent));
+    if (found != owners.end()) table.with_lost_children.insert(found->second);
   }
   return table;
 }

@@ -22,7 +22,11 @@ std::optional<std::string> owner_of(pid_t pid);
 /// Whether the process has another root, so that its paths mean nothing here.
 bool is_in_container(pid_t pid);
 
-using ProcessTable = std::map<std::string, std::vector<pid_t>>;  ///< by owner
+struct ProcessTable {
+  std::map<std::string, std::vector<pid_t>> by_owner;
+  /// The owners of processes that have a child in a login session or another scope.
+  std::set<std::string> with_lost_children;
+};
 ProcessTable list_processes();
 
 /// What some processes have open now.

@@ -46,7 +46,8 @@ std::string find_launcher(Survey& survey, const std::string& owner) {
   const bool has_left = main > 0 ? owner_of(main).value_or(owner) != owner
                                  : survey.processes_of(owner).empty() &&
                                        (calls(commands, "su") || calls(commands, "runuser"));
-  return has_left ? "a login session" : "";
+  if (has_left) return "a login session";
+  return survey.has_lost_children(owner) ? "a login session or another scope" : "";
 }
 
 /// Makes the profile of one service.

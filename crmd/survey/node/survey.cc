@@ -123,7 +123,11 @@ std::string Survey::service_of(const std::string& owner) {
 
 const std::vector<pid_t>& Survey::processes_of(const std::string& owner) {
   if (!processes_) processes_ = list_processes();
-  return (*processes_)[owner];
+  return processes_->by_owner[owner];
+}
+
+bool Survey::has_lost_children(const std::string& owner) {
+  return !processes_of(owner).empty() && processes_->with_lost_children.contains(owner);
 }
 
 const std::map<ino_t, Listener>& Survey::listeners() {

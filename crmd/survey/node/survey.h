@@ -58,6 +58,7 @@ class Survey {
   std::string service_of(const std::string& owner);
 
   const std::vector<pid_t>& processes_of(const std::string& owner);
+  bool has_lost_children(const std::string& owner);  ///< see ProcessTable
   const std::map<ino_t, Listener>& listeners();
   std::map<std::string, std::string> hosts() const;
 

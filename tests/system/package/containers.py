@@ -362,14 +362,17 @@ def hidden_programs(site: rack.Rack) -> None:
     units = {"direct": (f"ExecStart={run} localhost/app /busybox sleep 8765", "docker"),
              "wrapped": ("ExecStart=/usr/local/bin/wrapped", "docker"),
              "detached": (f"{script}detached\nExecStop=/usr/bin/docker stop detached", "docker"),
-             "session": (f"{script}session", "a login session")}
+             "session": (f"{script}session", "a login session"),
+             "parent": ("ExecStart=/usr/local/bin/parent", "a login session or another scope")}
     for node in site.nodes:
         write(node.root, "/usr/local/bin/wrapped", f"#!/bin/sh\nexec {run} localhost/app /busybox sleep 8765\n")
         write(node.root, "/usr/local/bin/detached", f"#!/bin/sh\n{run} -d --name detached localhost/app /busybox sleep 8765\n")
         write(node.root, "/usr/local/bin/session", "#!/bin/sh\nsu - root -c true\n")
+        # The shell stays in the unit, and only its child leaves.
+        write(node.root, "/usr/local/bin/parent", "#!/bin/sh\nsystemd-run --scope timeout 600 sleep 8765\nexit\n")
         for name, (settings, _) in units.items():
             write(node.root, f"/etc/systemd/system/{name}.service", f"[Service]\n{settings}\n")
-        node.run("cd /usr/local/bin && chmod +x wrapped detached session && systemctl daemon-reload")
+        node.run("cd /usr/local/bin && chmod +x wrapped detached session parent && systemctl daemon-reload")
     for name in units:
         expect_exit(first, f"{ADD} {name} --unit {name}", 0, f"The standby of {name} stays unknown")
     for name, (_, launcher) in units.items():
