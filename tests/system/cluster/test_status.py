@@ -30,7 +30,8 @@ class StatusTest(OperatedTest):
         text = node.run("systole", "status", check=False)
         self.assertEqual(text.returncode, code)
         for problem in status["problems"]:
-            self.assertIn(problem["message"], text.stdout)
+            # The line of a problem can also have the others with the same repair.
+            self.assertIn(problem["shown"] or problem["message"].split(" (")[0], text.stdout)
         return status
 
     def test_healthy_then_degraded(self):
