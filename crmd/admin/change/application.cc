@@ -313,7 +313,9 @@ Settling Application::await(xml::Element cib, const Scope& scope) {
                                 if (!is_unrelated(each)) say("  " + each.text());
                               },
                           .abandons = abandons_});
-  std::erase_if(settling.operations, is_unrelated);
+  std::erase_if(settling.operations, [&](const Operation& each) {
+    return is_unrelated(each) || settling.changed_by_others.contains(each.configured_id());
+  });
   return settling;
 }
 
@@ -339,6 +341,7 @@ void Application::follow(const Preview& preview, const Commit& done) {
   ResourceIds edited;
   for (const ObjectChange& change : preview.changes) edited.insert(change.id);
   scope.busy.merge(with_relatives(settling.others, *settling.final_state));
+  scope.busy.merge(with_relatives(settling.changed_by_others, *settling.final_state));
   const std::vector<std::string> differences = find_differences(
       preview.prediction, *settling.final_state, settling.operations, edited, scope.busy);
   if (differences.empty()) {
@@ -351,7 +354,8 @@ void Application::follow(const Preview& preview, const Commit& done) {
   say("The cluster has settled, but not as predicted:");
   for (const std::string& difference : differences) add_difference(difference);
   // A revert would not undo the work on the machines, and could leave a directory empty.
-  if (done.version != cib::Version() && !preview.is_temporary && !shown().has_work) {
+  if (done.version != cib::Version() && !preview.is_temporary && !shown().is_temporary &&
+      !shown().has_work) {
     say(cat("To undo the change: systole apply --revert ", cib::to_string(done.version)));
   }
 }

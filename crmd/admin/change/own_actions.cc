@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
+#include <utility>
 
 #include "policy/render/view_messages.h"
 
@@ -29,10 +31,9 @@ ResourceIds with_relatives(ResourceIds ids, const policy::view::View& view) {
   using policy::view::Resource;
   // Members follow their parent.
   for (auto top = view.resources.begin(); top != view.resources.end();) {
-    const std::ranges::subrange family(
-        top, std::find_if(top + 1, view.resources.end(),
-                          [](const Resource& each) { return !each.parent; }));
-    top = family.end();
+    const auto end = std::find_if(top + 1, view.resources.end(),
+                                  [](const Resource& each) { return !each.parent; });
+    const std::span family(std::exchange(top, end), end);
     if (std::ranges::none_of(
             family, [&](const Resource& each) { return ids.contains(each.configured_id); }))
       continue;
@@ -57,15 +58,16 @@ std::vector<prediction::Step> take_background(prediction::Prediction& changed,
                                               const prediction::Prediction& unchanged,
                                               const ResourceIds& edited) {
   const ResourceIds retried = retried_in(changed);
-  const auto rest = std::ranges::stable_partition(changed.steps, [&](const prediction::Step& step) {
-    const bool is_attempt =
-        retried.contains(step.configured_id) ||
-        (!retried.empty() && step.action.kind == policy::view::ActionKind::kStart);
-    const bool is_unrelated = step.action.resource && !edited.contains(step.configured_id);
-    return !(is_attempt || is_unrelated) || !happens_anyway(step, unchanged);
-  });
-  std::vector<prediction::Step> background(rest.begin(), rest.end());
-  changed.steps.erase(rest.begin(), rest.end());
+  const auto rest = std::stable_partition(
+      changed.steps.begin(), changed.steps.end(), [&](const prediction::Step& step) {
+        const bool is_attempt =
+            retried.contains(step.configured_id) ||
+            (!retried.empty() && step.action.kind == policy::view::ActionKind::kStart);
+        const bool is_unrelated = step.action.resource && !edited.contains(step.configured_id);
+        return !(is_attempt || is_unrelated) || !happens_anyway(step, unchanged);
+      });
+  std::vector<prediction::Step> background(rest, changed.steps.end());
+  changed.steps.erase(rest, changed.steps.end());
   return background;
 }
 

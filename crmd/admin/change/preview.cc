@@ -244,6 +244,8 @@ std::vector<std::string> left_stopped(const Preview& preview) {
   const std::vector<policy::view::Resource>& after = preview.prediction.after.resources;
   for (const policy::view::Resource& each : after) {
     if (!each.nodes.empty() || each.instance || !active.contains(each.id)) continue;
+    // A fence device works without running.
+    if (each.agent.value_or("").starts_with("stonith:") && each.should_run()) continue;
     if (!each.parent || !after[*each.parent].nodes.empty()) ids.push_back(each.id);
   }
   return ids;

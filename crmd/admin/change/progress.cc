@@ -65,7 +65,7 @@ OpenWork find_open_work(const OperationLog& log, const model::TransitionGraph& g
 class Observer {
  public:
   Observer(const facts::Source& source, xml::Element cib, const Wait& wait)
-      : source_(source), wait_(wait), log_(cib) {}
+      : source_(source), wait_(wait), log_(cib), epoch_(cib.attribute_or("epoch", "")) {}
 
   /// Reads the cluster once. Returns its state if it has settled.
   base::Result<std::optional<policy::view::View>> poll() {
@@ -84,7 +84,12 @@ class Observer {
       return cib.error();
     }
     for (const Operation& operation : log_.update(cib->root())) {
-      if (wait_.report) wait_.report(operation);
+      const std::string id = operation.configured_id();
+      if (wait_.own && !wait_.own->contains(id) && cib->root().attribute("epoch") != epoch_) {
+        changed_by_others_.insert(id);
+      } else if (wait_.report) {
+        wait_.report(operation);
+      }
     }
     if (!may_be_idle && Clock::now() < next_plan_) return std::optional<policy::view::View>();
     const auto snapshot = cib_model::read_snapshot(cib->root(), source_.read_options());
@@ -104,6 +109,7 @@ class Observer {
   }
 
   const ResourceIds& others() const { return open_.others; }
+  const ResourceIds& changed_by_others() const { return changed_by_others_; }
   const OperationLog& log() const { return log_; }
   Clock::duration pause() const {
     return std::clamp<Clock::duration>(kPausePerQueryTime * query_time_, kShortestPause,
@@ -136,6 +142,8 @@ class Observer {
   std::unique_ptr<client::CibClient> cib_;
   std::unique_ptr<client::ControllerClient> controller_;
   OperationLog log_;
+  const std::string epoch_;
+  ResourceIds changed_by_others_;
   Clock::duration query_time_{};
   Clock::time_point next_plan_ = Clock::now() + kBetweenPlans;
   OpenWork open_;
@@ -195,6 +203,7 @@ Settling wait_until_settled(const facts::Source& source, xml::Element cib, const
   }
   settling.operations = observer.log().all();
   settling.others = observer.others();
+  settling.changed_by_others = observer.changed_by_others();
   return settling;
 }
 

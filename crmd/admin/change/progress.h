@@ -18,6 +18,8 @@ struct Settling {
   std::string read_error;
   /// The resources that the cluster was still working on, although the wait did not concern them.
   ResourceIds others;
+  /// The resources outside of the wait that had operations after somebody's later change.
+  ResourceIds changed_by_others;
   bool is_abandoned = false;
 };
 

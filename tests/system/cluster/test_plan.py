@@ -366,6 +366,8 @@ class PlanAndApply(PlanTest):
         with subprocess.Popen(self.node.command("systole", "start", "later", "--yes"), stdout=subprocess.PIPE, text=True) as call:
             try:
                 self.assertRegex(next(line for line in call.stdout if "Waiting for" in line), "Start later .*waits for .*slow")
+                # Neither command takes the operations of the other for a surprise.
+                self.expect_settled("start web")
             finally:
                 held.unlink()
             self.assertIn("start of later", call.stdout.read())

@@ -1,6 +1,7 @@
 """The everyday commands of systole on a running cluster."""
 
 import json
+import re
 
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration
@@ -74,6 +75,8 @@ class Verbs(ClusterTest):
         self.assertIn("Move web-Dummy from node2 to node1", self.systole("undo"))
         self.assertIn("The last change was an undo", self.systole("undo"))
         self.assertEqual(self.where("web-Dummy"), ["node1"])
+        version = re.findall(r"systole undo.*\(version ([\d.]+)\)", self.node.run("systole history changes").stdout)[-1]
+        self.assertIn("Move web-Dummy from node1 to node2", self.systole(f"undo {version}"))
         self.assertNotIn("rsc_location", self.constraints())
         self.systole("restart web")
         self.assertIn("A restart leaves nothing to undo", self.systole("undo"))

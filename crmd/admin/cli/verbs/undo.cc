@@ -7,6 +7,7 @@
 #include "crmd/admin/services/way_back.h"
 #include "lib/base/strings.h"
 #include "lib/history/event_text.h"
+#include "lib/history/resource_edits.h"
 #include "lib/model/records.h"
 #include "lib/text/time_text.h"
 #include "policy/view/build_view.h"
@@ -51,6 +52,12 @@ Events::const_reverse_iterator find_change(const Events& events, const std::stri
   });
 }
 
+/// An undo makes temporary changes only while it moves a resource back.
+bool is_of_move(const history::ConfigurationChange& change) {
+  return change.client == "systole move" ||
+         (change.client == "systole undo" && history::is_temporary(change));
+}
+
 /// The arguments of the `systole move` that takes back the move which `event` belongs to. A move
 /// begins with the change that adds its constraint.
 Result<std::vector<std::string>> find_way_back(const facts::Source& source,
@@ -59,7 +66,7 @@ Result<std::vector<std::string>> find_way_back(const facts::Source& source,
                                                const Events& events) {
   for (; event != events.rend(); ++event) {
     const auto* change = event->as<history::ConfigurationChange>();
-    if (change == nullptr || change->client != "systole move") continue;
+    if (change == nullptr || !is_of_move(*change)) continue;
     const auto cibs = change::cibs_around(records, *event);
     if (!cibs) return cibs.error();
     const xml::Element before = cibs->first.root();
@@ -105,11 +112,12 @@ Result<int> run_undo(cli::Call& call) {
       cat("This takes back the change ", last.version, ", which ", history::author_of(last),
           " made with ", last.client, " on ", text::local_date(event->time), " at ",
           text::local_clock(event->time), ".");
-  if (last.client == "systole move" && source.is_cluster()) {
+  const bool is_second_undo = version.empty() && last.client == call.program();
+  if (is_of_move(last) && !is_second_undo && source.is_cluster()) {
     const auto way = find_way_back(source, **records, event, *events);
     return way ? verbs::move(*application, *way, remark) : way.error();
   }
-  if (last.client == "systole restart" || (version.empty() && last.client == call.program())) {
+  if (last.client == "systole restart" || is_second_undo) {
     version.clear();
     remark = cat(last.client == call.program() ? "The last change was an undo"
                                                : "A restart leaves nothing to undo",
