@@ -55,6 +55,8 @@ std::string FileCollector::follow(const std::string& path) {
 void FileCollector::keep(const std::string& path, bool even_unedited) {
   Disk::Resolved found = survey_.disk().resolve(path);
   if (is_system_file(found.path) && !even_unedited) return;
+  // The nodes log in to each other with these keys.
+  if (lies_in(found.path, "/root/.ssh")) return;
   found.links.push_back(found.path);
   for (const std::string& each : found.links) {
     if (!is_system_file(each))

@@ -143,6 +143,8 @@ def needed_files(site: rack.Rack) -> None:
              "/etc/ssl/till.pem")
     first.run(f"md5sum {' '.join(paths)} >/root/sums; echo '#' | tee -a {' '.join(paths)}")
     expect_exit(first, "systole check || true", 0, *paths)
+    # A certificate that exists may have been renewed, and stays.
+    first.run("rm /etc/ssl/till.pem")
     expect_exit(first, f"systole restore /root/all.tar.gz {FORCED} && md5sum -c /root/sums", 0)
 
 

@@ -120,6 +120,16 @@ Result<void> check_sbd_installed(Machine& member, Machine& newcomer) {
           cat(newcomer.name(), " needs the package sbd, as the other nodes have")};
 }
 
+/// Whether a file of `member` sets its name, as /etc/mailname does.
+bool names_own_node(const services::StoredFile& file, Machine& member, Machine& newcomer) {
+  const auto names_only = [](const std::string& text, Machine& one, Machine& other) {
+    return text.find(one.name()) != text.npos && text.find(other.name()) == text.npos;
+  };
+  return cat("\n", file.content).find("\nPCMK_node_name=") != std::string::npos ||
+         (names_only(file.content, member, newcomer) &&
+          names_only(newcomer.read(file.info.path).value_or({}).value_or(""), newcomer, member));
+}
+
 /// corosync.conf is left out, and so is a file that names the member.
 Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Runner& runner) {
   const auto cib = machines::read_own_cib(member);
@@ -128,7 +138,7 @@ Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Ru
                    : cib.error();
   if (!files) return files.error();
   std::erase_if(*files, [&](const services::StoredFile& file) {
-    if (cat("\n", file.content).find("\nPCMK_node_name=") == std::string::npos) return false;
+    if (!names_own_node(file, member, newcomer)) return false;
     runner.say(cat(file.info.path, " is not copied, because it names ", member.name(), "."));
     return true;
   });

@@ -97,6 +97,17 @@ TEST_F(ClusterCommands, AddAndRemove) {
   expect_survives_faults(cat("cluster remove node3", kConsent));
 }
 
+TEST_F(ClusterCommands, AddKeepsAFileThatNamesItsNode) {
+  given_fenced_pair();
+  given(cat("service add web --unit nginx", kConsent));
+  for (const char* node : {"node1", "node2", "node3"}) {
+    host(node).put("/etc/mailname", cat(node, ".example.org\n"));
+    host(node).memory["used paths"] = "/etc/mailname";
+  }
+  EXPECT_TRUE(given(kAddNode).says("/etc/mailname is not copied"));
+  EXPECT_EQ(host("node3").text("/etc/mailname"), "node3.example.org\n");
+}
+
 TEST_F(ClusterCommands, AddAndBackupCarryWhatTheSurveyFinds) {
   constexpr const char* kCertificate = "/etc/ssl/web.pem";
   given_fenced_pair();
