@@ -35,8 +35,9 @@ std::string message_of(const View& view, const std::vector<const Problem*>& prob
   if (omitted > 0) texts.push_back(cat("systole check lists ", omitted, " more"));
   std::string advice = first.advice;
   if (!findings.empty()) {
-    advice += cat(advice.empty() ? "" : "; ", "to accept ", findings.size() == 1 ? "it" : "these",
-                  ", run ", policy::render::accept_command(view, findings));
+    advice += cat(advice.empty() ? "" : "; ", "to accept ",
+                  findings.size() == 1 ? "it" : cat("these ", findings.size()), ", run ",
+                  policy::render::accept_command(view, findings));
   }
   return base::join(texts, "; ") + (advice.empty() ? "" : cat(" (", advice, ")"));
 }

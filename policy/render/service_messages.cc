@@ -67,6 +67,8 @@ std::string service_notes(const view::View& view, const view::Service& service) 
   for (const std::size_t index : service.problems) {
     const view::Problem& problem = view.problems[index];
     if (problem.id == "resource-unmanaged" && !top.managed) continue;
+    if (problem.shown.empty() && std::ranges::count(service.problems, problem.shown_with) > 0)
+      continue;
     if (++count == 1) notes.push_back(problem_label(problem, service));
   }
   if (count > 1) notes.push_back(base::cat(count - 1, " more problem", count > 2 ? "s" : ""));

@@ -281,9 +281,11 @@ TEST(OneRepair, IsOneLineAndOneAlert_AndJsonKeepsEachProblem) {
   const View view = with_differing_files(9);
   const std::string message =
       "web is not ready for a failover: /etc/1 differs; /etc/2 differs; /etc/3 differs; systole "
-      "check lists 6 more (to repair that, run systole sync web; to accept these, run systole set "
+      "check lists 6 more (to repair that, run systole sync web; to accept these 3, run systole "
+      "set "
       "cluster check-ignore='file-differs:/etc/1 file-differs:/etc/2 file-differs:/etc/3')";
   EXPECT_THAT(policy::render::view_text(view), HasSubstr(cat("Problems:\n  * ", message, "\n\n")));
+  EXPECT_THAT(policy::render::view_text(view), testing::Not(HasSubstr("more problem")));
   EXPECT_THAT(news_after(std::chrono::seconds(3), view),
               ElementsAre(testing::Field(&problems::News::text, message)));
   const auto json = nlohmann::json::parse(policy::render::view_json(view))["problems"];
