@@ -12,7 +12,6 @@
 namespace systole::crmd::services {
 namespace {
 
-using machines::FileInfo;
 using machines::Machine;
 using Paths = std::set<std::string>;
 
