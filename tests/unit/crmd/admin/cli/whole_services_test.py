@@ -145,8 +145,8 @@ class Plans(ServiceTest):
         self.assertIn("it needs helpers, which is stopped on purpose", str(self.plan("start web", 2)["objections"]))
 
     def test_a_plan_names_what_stays_stopped(self):
-        """After a restart or a move, nothing does."""
-        self.assertIn("power, web, helpers, cache stay stopped.", self.plan("drain a b", 3)["warnings"])
+        """After a restart or a move, nothing does. A fence device works without running."""
+        self.assertIn("web, helpers, cache stay stopped.", self.plan("drain a b", 3)["warnings"])
         self.assertIn("server, cache stay stopped.", self.plan("stop server", 3)["warnings"])
         for words in ("restart web", "move web", "drain a"):
             self.assertNotIn("stopped.", str(self.plan(words, 3)["warnings"]), words)
