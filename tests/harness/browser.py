@@ -58,6 +58,9 @@ class Browser:
         chromium, driver = shutil.which("chromium"), shutil.which("chromedriver")
         if not chromium or not driver:
             raise labs.LabError("browser tests need the packages chromium and chromium-driver")
+        # Chromium aborts its requests when an address changes, as the link-local ones do for a second or two after a boot.
+        labs.wait_until(lambda: not node.run("ip -6 -o address show tentative").stdout.strip(), WAIT_SECONDS,
+                        "the node's addresses are settled")
         self.node = node
         self.path = "/session"
         self.home = pathlib.Path(tempfile.mkdtemp(prefix="systole-browser-"))

@@ -21,6 +21,7 @@ COMPANIONS = {
 
 
 def case(kind, health):
+    """A test for promtool, in which one problem lasts for nine hours."""
     series = {f'systole_problem{{kind="{kind}", health="{health}"}}': "1x540", **COMPANIONS.get(kind, {})}
     return {"name": f"{kind} raises one alert", "interval": "1m",
             "input_series": [{"series": name, "values": values} for name, values in series.items()],
@@ -29,6 +30,8 @@ def case(kind, health):
 
 
 class ShippedFiles(unittest.TestCase):
+    """They are written by hand, so a new row can be missing."""
+
     def test_each_problem_raises_one_prometheus_alert(self):
         cases = [case(kind, "degraded") for kind in [*KINDS, "kind_of_a_later_release"]]
         cases += [case(kind, "down") for kind in ("resource_down", "not_promoted")]

@@ -278,7 +278,8 @@ class Screens(ServiceTest):
         """The mirror's name differs from that of the service."""
         self.run_tool("crm_attribute --node a --name systole-mirror-disk --update current")
         self.run_tool("crm_attribute --node b --name systole-mirror-disk --update current")
-        self.assertRegex(self.run_tool("systole status"), r"NOTES\nok +db +running +a +192.0.2.1 +current +unknown +no report from the observer of a\n\n")
+        self.assertRegex(self.run_tool("systole status"),
+                         r"NOTES\nok +db +running +a +192.0.2.1 +current +unknown +no report from the observer of a\n\n")
         self.run_tool("crm_attribute --node b --name systole-mirror-disk --update 'syncing 40'")
         self.assertRegex(self.run_tool("systole status", DEGRADED),
                          r"\nwarning +db .* b syncing, 40 % +not ready +mirror not current")
