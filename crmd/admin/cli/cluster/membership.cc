@@ -1,6 +1,7 @@
 // systole cluster add and remove.
 
 #include <algorithm>
+#include <cctype>
 
 #include "crmd/admin/change/application.h"
 #include "crmd/admin/change/editing.h"
@@ -120,10 +121,22 @@ Result<void> check_sbd_installed(Machine& member, Machine& newcomer) {
           cat(newcomer.name(), " needs the package sbd, as the other nodes have")};
 }
 
+/// "web2" does not have the name "web".
+bool has_node_name(const std::string& text, const std::string& name) {
+  const auto continues = [&](std::size_t at) {
+    return at < text.size() &&
+           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '-');
+  };
+  for (std::size_t at = text.find(name); at != text.npos; at = text.find(name, at + 1)) {
+    if ((at == 0 || !continues(at - 1)) && !continues(at + name.size())) return true;
+  }
+  return false;
+}
+
 /// Whether a file of `member` sets its name, as /etc/mailname does.
 bool names_own_node(const services::StoredFile& file, Machine& member, Machine& newcomer) {
   const auto names_only = [](const std::string& text, Machine& one, Machine& other) {
-    return text.find(one.name()) != text.npos && text.find(other.name()) == text.npos;
+    return has_node_name(text, one.name()) && !has_node_name(text, other.name());
   };
   return cat("\n", file.content).find("\nPCMK_node_name=") != std::string::npos ||
          (names_only(file.content, member, newcomer) &&

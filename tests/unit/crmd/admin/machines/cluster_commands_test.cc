@@ -108,6 +108,17 @@ TEST_F(ClusterCommands, AddKeepsAFileThatNamesItsNode) {
   EXPECT_EQ(host("node3").text("/etc/mailname"), "node3.example.org\n");
 }
 
+TEST_F(ClusterCommands, AddKeepsAFileThatNamesItsNode_AlthoughALongerNameBeginsAlike) {
+  given_fenced_pair();
+  given(cat("service add web --unit nginx", kConsent));
+  for (const char* node : {"node1", "node2", "node3"}) {
+    host(node).put("/etc/mailname", cat(node, ".node10.node20.example\n"));
+    host(node).memory["used paths"] = "/etc/mailname";
+  }
+  given(kAddNode);
+  EXPECT_EQ(host("node3").text("/etc/mailname"), "node3.node10.node20.example\n");
+}
+
 TEST_F(ClusterCommands, AddAndBackupCarryWhatTheSurveyFinds) {
   constexpr const char* kCertificate = "/etc/ssl/web.pem";
   given_fenced_pair();
