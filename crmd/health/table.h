@@ -37,6 +37,7 @@ enum Trait : std::uint16_t {
 };
 
 struct Row {
+  /// Who finds it. The rows of the status and of the observer degrade the cluster.
   enum class Source : std::uint8_t { kStatus, kObserver, kCheck };
 
   std::string_view id;  ///< the status and the metrics spell it with underscores
@@ -49,7 +50,6 @@ struct Row {
   /// Set for Source::kStatus. `view` has the problems of the earlier rows.
   std::vector<policy::view::Problem> (*find)(const policy::view::View& view) = nullptr;
 
-  bool degrades() const { return source != Source::kCheck; }
   bool has(Trait trait) const { return (traits & trait) != 0; }
 };
 
