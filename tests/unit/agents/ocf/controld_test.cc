@@ -13,7 +13,7 @@ namespace fs = std::filesystem;
 using ::testing::HasSubstr;
 
 // What the kernel and the daemon of the lock manager show, as far as the agent looks at it.
-// tests/lab has the real ones.
+// tests/system/lab has the real ones.
 constexpr std::string_view kDaemon = R"(
 echo "$*" > "$FOLDER/options"
 mkdir -p /run/dlm_controld

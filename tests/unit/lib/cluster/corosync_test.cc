@@ -1,4 +1,5 @@
-// Against a running Corosync. tests/cluster/test_corosync_adapter.py runs this program in a lab.
+// Against a running Corosync. tests/system/cluster/test_corosync_adapter.py runs this program in a
+// lab.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>

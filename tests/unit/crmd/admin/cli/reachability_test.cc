@@ -1,4 +1,4 @@
-// Real connections and firewalls are in tests/package/first_year.py.
+// Real connections and firewalls are in tests/system/package/first_year.py.
 
 #include "crmd/admin/cli/drill/reachability.h"
 
