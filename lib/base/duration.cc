@@ -6,6 +6,7 @@
 
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 
 namespace systole::base {
 namespace {
@@ -39,6 +40,7 @@ Result<Milliseconds> parse_iso_duration(std::string_view text) {
 
 Result<Milliseconds> parse_duration(std::string_view text) {
   std::string_view rest = trim(text);
+  if (const auto whole = intended_duration(rest)) return *whole;
   if (rest.starts_with('P')) return parse_iso_duration(rest);
   const auto digits_end = std::min(rest.find_first_not_of("0123456789"), rest.size());
   const auto number = parse_integer<long long>(rest.substr(0, digits_end));

@@ -9,11 +9,11 @@ namespace systole::base {
 
 using Milliseconds = std::chrono::milliseconds;
 
-/// Reads a length of time as the CIB spells it: a number with an optional unit (s, ms, us, m, h, or
-/// what begins with one of them as "seconds" does; seconds without one), the unit in any case. A
-/// fraction is cut off ("1.5s" is one second), microseconds round down to milliseconds. Signs,
-/// negative lengths and other text are errors. An ISO 8601 duration ("PT10S") is accepted too, with
-/// years of 365 and months of 30 days.
+/// Reads a duration in the CIB. Text that intended_duration() can read has that value. Pacemaker
+/// also accepts other text that begins with a number and a unit, such as "5sx" or "1m30", and
+/// ignores the rest. Stored values of that kind keep this reading, because the default that would
+/// replace them can be much shorter; crm_verify warns of them. Text from a command line belongs to
+/// text::parse_strict_duration(), which refuses it.
 Result<Milliseconds> parse_duration(std::string_view text);
 
 }  // namespace systole::base

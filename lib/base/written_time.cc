@@ -22,18 +22,18 @@ constexpr double kDayLength = 24 * kHourLength;
 constexpr double kLongestWritten = 1e15;
 
 struct WrittenUnit {
-  std::string_view spellings;  ///< separated by blanks
+  std::string_view spellings;  ///< each between two blanks
   double length;
 };
 
 constexpr std::array kWrittenUnits = {
-    WrittenUnit{"w wk week weeks", 7 * kDayLength},
-    WrittenUnit{"d day days", kDayLength},
-    WrittenUnit{"h hr hrs hour hours", kHourLength},
-    WrittenUnit{"m min mins minute minutes", kMinuteLength},
-    WrittenUnit{"s sec secs second seconds", kSecondLength},
-    WrittenUnit{"ms msec msecs millisecond milliseconds", 1},
-    WrittenUnit{"us usec usecs microsecond microseconds", 0.001},
+    WrittenUnit{" w wk week weeks ", 7 * kDayLength},
+    WrittenUnit{" d day days ", kDayLength},
+    WrittenUnit{" h hr hrs hour hours ", kHourLength},
+    WrittenUnit{" m min mins minute minutes ", kMinuteLength},
+    WrittenUnit{" s sec secs second seconds ", kSecondLength},
+    WrittenUnit{" ms msec msecs millisecond milliseconds ", 1},
+    WrittenUnit{" us usec usecs microsecond microseconds ", 0.001},
 };
 
 /// Removes the leading characters of `text` that are in `set`, and returns them.
@@ -59,9 +59,10 @@ std::optional<double> take_decimal(std::string_view& text) {
 }
 
 std::optional<double> unit_length(std::string_view word) {
+  if (word.empty()) return std::nullopt;
+  const std::string whole_word = cat(" ", word, " ");
   for (const WrittenUnit& unit : kWrittenUnits) {
-    const std::vector<std::string_view> spellings = split(unit.spellings, " ");
-    if (std::find(spellings.begin(), spellings.end(), word) != spellings.end()) return unit.length;
+    if (unit.spellings.find(whole_word) != std::string_view::npos) return unit.length;
   }
   return std::nullopt;
 }

@@ -10,14 +10,13 @@
 /// Durations and dates as people write them in a configuration. doc/admin/values.md has the rules.
 namespace systole::base {
 
-/// The duration that a person means by `text`, which parse_duration() may read differently or
-/// reject: "1.5h", "1m30s", "2 days", "00:01:30", "pt0.5m". Returns nothing if the text is
-/// ambiguous ("1:30", "1,000"), has an unknown unit, or means less than a millisecond but not zero.
+/// Reads all of `text`: "90", "1.5h", "1m30s", "2 days", "00:01:30", "PT0.5M". Returns nothing if
+/// the text is ambiguous ("1:30", "1,000"), has an unknown unit, or means less than a millisecond
+/// but not zero, or more than 30,000 years.
 std::optional<Milliseconds> intended_duration(std::string_view text);
 
-/// The interval of a monitor. This is parse_duration()'s result if that is positive, because
-/// Pacemaker runs the monitor at that interval. Otherwise Pacemaker would run no monitor at all,
-/// and intended_duration() decides. Returns nothing if neither can read the text.
+/// The interval of a monitor. Unlike parse_duration(), it never reads a part of the text as 0,
+/// which would run no monitor.
 std::optional<Milliseconds> parse_monitor_interval(std::string_view text);
 
 /// `length` in the largest unit that divides it: "24h", "90min", "30s", "500ms" or "0".

@@ -85,7 +85,8 @@ Complaint score_complaint(const ValueSpec& spec, std::string_view text) {
 
 std::optional<base::Milliseconds> duration_as_read(ValueType type, std::string_view text) {
   if (type == ValueType::kMonitorInterval) return base::parse_monitor_interval(text);
-  if (type == ValueType::kWatchdogTimeout && text.starts_with('P')) return std::nullopt;
+  if (type == ValueType::kWatchdogTimeout && base::to_lower(text).starts_with('p'))
+    return std::nullopt;
   const std::optional<std::int64_t> length = model::read_interval_ms(text);
   if (!length || *length < 0) return std::nullopt;
   return base::Milliseconds(*length);

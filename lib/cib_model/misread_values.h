@@ -13,7 +13,7 @@ namespace systole::cib_model {
 ///
 /// Returns one printable line for each, in document order and without duplicates. A line names the
 /// element, the value and how it is read:
-/// `op 'web-monitor': interval '1.5h' is read as 1h; write '90min' instead`.
+/// `op 'web-monitor': interval '1h30' is read as 1h`.
 std::vector<std::string> find_misread_values(xml::Element cib);
 
 }  // namespace systole::cib_model

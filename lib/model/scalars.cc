@@ -8,6 +8,7 @@
 #include "lib/base/duration.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 
 namespace systole::model {
 
@@ -70,7 +71,8 @@ std::optional<base::Score> read_score(std::string_view text, const HealthScores&
 
 std::optional<std::int64_t> read_interval_ms(std::string_view text) {
   text = base::trim(text);
-  if (!text.empty() && text.front() == 'P') {
+  // Only this form can be negative.
+  if (text.starts_with('P') && !base::intended_duration(text)) {
     const auto period = base::parse_period(text);
     if (!period) return std::nullopt;
     return base::nominal_seconds(*period) * 1000;

@@ -1,14 +1,13 @@
 #include "lib/text/time_text.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
-#include <charconv>
 #include <ctime>
 #include <optional>
 
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 
 namespace systole::text {
 namespace {
@@ -21,18 +20,6 @@ constexpr std::string_view kDigits = "0123456789";
 constexpr std::chrono::years kLongestDuration{200};
 /// About the year 6400, where the history ends.
 constexpr std::int64_t kLastSecond = (std::int64_t{1} << 47U) / 1000 - 1;
-
-struct Unit {
-  std::string_view names;
-  double milliseconds;
-};
-constexpr std::array<Unit, 7> kUnits = {{{"us usec usecs microsecond microseconds", 0.001},
-                                         {"ms msec msecs millisecond milliseconds", 1},
-                                         {"s sec secs second seconds", 1000},
-                                         {"m min mins minute minutes", 60'000},
-                                         {"h hr hrs hour hours", 3'600'000},
-                                         {"d day days", 86'400'000},
-                                         {"w week weeks", 604'800'000}}};
 
 std::int64_t whole_seconds(Time time) {
   return std::chrono::floor<seconds>(time).time_since_epoch().count();
@@ -62,14 +49,6 @@ std::int64_t take_thousandths(std::string_view& text) {
   const std::string digits = cat(text.substr(1, end - 1), "000").substr(0, 3);
   text.remove_prefix(end);
   return base::parse_integer<std::int64_t>(digits).value_or(0);
-}
-
-std::optional<double> unit_length(std::string_view name) {
-  const std::string lower = base::to_lower(name);
-  for (const Unit& unit : kUnits) {
-    if (std::ranges::count(base::split(unit.names, " "), lower) > 0) return unit.milliseconds;
-  }
-  return std::nullopt;
 }
 
 std::optional<Milliseconds> parse_age(std::string_view text) {
@@ -104,26 +83,9 @@ base::Result<Time> parse_instant(std::string text, Time now) {
 }  // namespace
 
 std::optional<Milliseconds> parse_strict_duration(std::string_view text) {
-  const std::string_view whole = base::trim(text);
-  if (whole.starts_with('P')) {
-    const auto period = base::parse_duration(whole);
-    if (!period) return std::nullopt;
-    return std::min<Milliseconds>(*period, kLongestDuration);
-  }
-  if (whole.empty() || !base::is_digit(whole.front())) return std::nullopt;
-  std::chrono::duration<double, std::milli> sum{};
-  for (std::string_view rest = whole; !rest.empty();) {
-    double count = 0;
-    const auto number = std::from_chars(rest.begin(), rest.end(), count, std::chars_format::fixed);
-    const bool is_bare = rest.size() == whole.size() && number.ptr == rest.end();
-    rest = {number.ptr, rest.end()};
-    const std::string_view name = rest.substr(0, rest.find_first_of(kDigits));
-    const std::optional<double> unit = unit_length(is_bare ? "s" : base::trim(name));
-    if (number.ec != std::errc() || !unit) return std::nullopt;
-    sum += decltype(sum)(count * *unit);
-    rest.remove_prefix(name.size());
-  }
-  return std::chrono::round<Milliseconds>(std::min<decltype(sum)>(sum, kLongestDuration));
+  const std::optional<Milliseconds> length = base::intended_duration(text);
+  if (!length) return std::nullopt;
+  return std::min<Milliseconds>(*length, kLongestDuration);
 }
 
 base::Result<Time> parse_time(std::string_view text, Time now) {

@@ -15,7 +15,7 @@ using Time = std::chrono::sys_time<Milliseconds>;
 
 /// Reads a duration on a command line: "90s", "1m30s", "1.5h", "10 minutes", "PT90S", or a bare
 /// number of seconds. The units are us, ms, s, m, h, d and w, also spelled out, in any case. Unlike
-/// base::parse_duration(), which follows the CIB's rules, it never ignores a part of the text. More
+/// base::parse_duration(), it refuses text that it cannot read completely. More
 /// than 200 years count as 200, so the result can be added to the time of any clock.
 std::optional<Milliseconds> parse_strict_duration(std::string_view text);
 

@@ -5,6 +5,7 @@
 
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 
 namespace systole::native {
 namespace {
@@ -84,7 +85,7 @@ bool Call::flag(std::string_view name) const {
 }
 
 std::chrono::milliseconds Call::duration(std::string_view name) const {
-  return parse_duration_value(text(name)).value_or(std::chrono::milliseconds(0));
+  return base::intended_duration(text(name)).value_or(std::chrono::milliseconds(0));
 }
 
 base::Result<void> Call::check() const {

@@ -39,7 +39,4 @@ struct Parameter {
 /// The message names the parameter.
 base::Result<void> check_value(const Parameter& parameter, std::string_view value);
 
-/// Reads a kDuration. Unlike the CIB's durations it rejects "0.5s", which would become zero.
-std::optional<std::chrono::milliseconds> parse_duration_value(std::string_view text);
-
 }  // namespace systole::native

@@ -71,9 +71,10 @@ base::Result<std::string> duration_value(const Assignment& wanted) {
   std::string value = wanted.value.value_or("");
   const auto length = text::parse_strict_duration(value);
   if (!length) return wrong_value(wanted, "a duration such as 90s or 5min");
-  const auto as_read = base::parse_duration(value);
-  if (as_read && *as_read == *length) return value;
-  return base::cib_duration(*length);
+  // crmsh and pcs accept only a whole number with one unit.
+  const std::size_t unit = std::min(value.find_first_not_of("0123456789"), value.size());
+  const bool is_simple = std::ranges::count(base::split("ms s m min h", " "), value.substr(unit)) > 0;
+  return is_simple || unit == value.size() ? value : base::cib_duration(*length);
 }
 
 base::Result<void> assign(xml::Element owner, std::string_view set_tag, const Assignment& wanted) {

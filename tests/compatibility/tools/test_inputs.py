@@ -96,16 +96,15 @@ class Values(ToolTest):
         self.assertEqual(self.shell("crm_verify -LV"), "")
 
     def test_misread_values_are_named_and_are_no_failure(self):
-        meta = {"resource-stickiness": "inf", "priority": "1,000", "failure-timeout": "1d", "migration-threshold": "3.0"}
+        meta = {"resource-stickiness": "inf", "priority": "1,000", "failure-timeout": "1:30", "migration-threshold": "3.0"}
         constraint = dated("june", 'operation="gt" start="2020-06"')
-        self.file.write_text(cib(pairs("meta_attributes", meta) + monitor("1.5h"), constraint))
+        self.file.write_text(cib(pairs("meta_attributes", meta) + monitor("1h30"), constraint))
         self.assertEqual([line.split("warning: ")[1] for line in self.shell("crm_verify -LV").splitlines()], [
             "nvpair 'resource-stickiness': resource-stickiness 'inf' is not a valid score and is read as 0; "
             "write 'INFINITY' instead",
             "nvpair 'priority': priority '1,000' is read as 1",
-            "nvpair 'failure-timeout': failure-timeout '1d' is not a valid duration and failures never expire; "
-            "write '24h' instead",
-            "op 'mon': interval '1.5h' is read as 1h; write '90min' instead",
+            "nvpair 'failure-timeout': failure-timeout '1:30' is not a valid duration and failures never expire",
+            "op 'mon': interval '1h30' is read as 1h",
             "date_expression 'june-d': start '2020-06' is read as 2020-01-06 00:00:00Z"])
 
 

@@ -6,6 +6,7 @@
 #include "agents/native/lvs/table/parameters.h"
 #include "agents/native/lvs/table/words.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 
 namespace systole::lvs {
 
@@ -41,7 +42,7 @@ std::uint32_t OptionReader::number(std::string_view name) const {
 }
 
 base::Milliseconds OptionReader::duration(std::string_view name) const {
-  return native::parse_duration_value(text(name)).value_or(base::Milliseconds(0));
+  return base::intended_duration(text(name)).value_or(base::Milliseconds(0));
 }
 
 std::uint32_t OptionReader::seconds(std::string_view name) const {

@@ -8,12 +8,13 @@
 #include "crmd/admin/fences/race.h"
 #include "crmd/facts/fence_routes.h"
 #include "lib/base/strings.h"
+#include "lib/text/time_text.h"
 
 namespace systole::crmd::fence_command {
 namespace {
 
 base::Result<base::Milliseconds> read_delay(const std::string& text) {
-  const auto delay = base::parse_duration(text);
+  const auto delay = text::parse_strict_duration(text);
   if (delay && *delay >= std::chrono::seconds(3) && *delay <= std::chrono::hours(1)) return *delay;
   return {base::Errc::kUsage, base::cat("'", text, "' is not a duration from 3s to 1h")};
 }

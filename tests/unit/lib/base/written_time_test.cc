@@ -22,9 +22,9 @@ TEST(MonitorInterval, IsReadAsMeant_PacemakerWouldRunNoMonitor) {
   }
 }
 
-TEST(MonitorInterval, KeepsPacemakersReading_ItRunsAMonitor) {
-  EXPECT_EQ(parse_monitor_interval("1.5h"), Milliseconds(3600000));
-  EXPECT_EQ(parse_monitor_interval("1m30s"), Milliseconds(60000));
+TEST(MonitorInterval, HasItsTrueValue) {
+  EXPECT_EQ(parse_monitor_interval("1.5h"), Milliseconds(5400000));
+  EXPECT_EQ(parse_monitor_interval("1m30s"), Milliseconds(90000));
   EXPECT_EQ(intended_duration("1m30s"), Milliseconds(90000));
 }
 
