@@ -122,7 +122,11 @@ void Planner::order_on_remote(ActionId id) {
     case Task::kStop:
     case Task::kMigrateTo:
     case Task::kMigrateFrom:
-      if (state == Connection::kAlive) {
+      if (plan_.node(node).unclean && !plan_.resource(*action.resource).managed &&
+          rsc(connection).failed) {
+        // This stop never runs, but the fencing ends the resource all the same.
+        plan_.store({fence(node, true), ResourceTask{connection, Task::kStop}, kUnrunnableBlocks});
+      } else if (state == Connection::kAlive) {
         before_stop(kThenImpliesFirst);
       } else if (state == Connection::kFailed) {
         demand_fence(node, "resources are active but connection is unrecoverable");

@@ -24,7 +24,8 @@ systole_executable(policy_properties
   DEPS properties_generator crmd_simulate policy_core lib_cib_model
 )
 add_test(NAME policy_properties COMMAND policy_properties --clusters 1000)
-set_tests_properties(policy_properties PROPERTIES LABELS "unit;release" TIMEOUT 600)
+add_test(NAME policy_properties_blocked_remote COMMAND policy_properties --first 155303289 --clusters 1)
+set_tests_properties(policy_properties policy_properties_blocked_remote PROPERTIES LABELS "unit;release" TIMEOUT 600)
 
 # Takeovers from a node with every history of failures. `./dev test --long` tries all cases.
 systole_executable(policy_takeovers
