@@ -54,6 +54,8 @@ std::vector<Line> Conversion::lines_of(const Source& source) {
     const std::string_view line = text.substr(0, end);
     ++place.line;
     if (!spend(place, line.size() + kBytesPerLine)) return {};
+    if (line.find("\u00A0") < line.find_first_of("#!'\""))
+      fail(place, "the line has a no-break space; replace that with an ordinary one");
     lines.push_back({place, std::string(line.substr(0, line.find_last_not_of(" \t") + 1))});
     text.remove_prefix(std::min(end + (text.substr(end, 2) == "\r\n" ? 2 : 1), text.size()));
   }

@@ -11,6 +11,7 @@
 #include "lib/import/ldirectord.h"
 #include "lib/import/piranha.h"
 #include "lib/import/resources.h"
+#include "lib/model/agent_traits.h"
 
 namespace systole::importer {
 namespace {
@@ -64,7 +65,7 @@ void check_options(Conversion& conversion, const FormatRow& format, std::size_t 
   }
 }
 
-void describe_nodes(Conversion& conversion) {
+void describe_nodes(Conversion& conversion, Format format) {
   const std::vector<Node>& nodes = conversion.cluster().nodes;
   if (nodes.empty()) {
     return conversion.leave_work(
@@ -91,13 +92,42 @@ void describe_nodes(Conversion& conversion) {
         "The token timeout in corosync.conf tolerates an outage as long as the old dead time. A "
         "failover then begins after up to 2.2 times that; lower it if speed matters more.");
   }
-  if (nodes.size() == 2) {
+  if (nodes.size() == 2 && format == Format::kHaresources) {
     conversion.leave_work(
         "Start both nodes. After a boot, a node starts no resources until it has seen its peer.");
   }
 }
 
-void describe_fencing(Conversion& conversion, Place place) {
+void set_unless_given(Parameters& pairs, const Parameters& wanted) {
+  for (const auto& pair : wanted) {
+    if (std::ranges::count(pairs, pair.first, &Parameters::value_type::first) == 0)
+      pairs.push_back(pair);
+  }
+}
+
+/// The settings are those of `service add --stateless`.
+void make_stateless(Primitive& primitive) {
+  set_unless_given(primitive.meta, {{"stateless", "true"}, {"requires", "nothing"}});
+  if (!model::traits_of_name(primitive.agent).is(model::AgentRole::kAddress)) return;
+  set_unless_given(primitive.parameters,
+                   {{"run_arping", "false"}, {"nodad", "true"}, {"arp_count_refresh", "1"}});
+  primitive.monitor_interval =
+      std::min<Duration>(primitive.monitor_interval, std::chrono::seconds(2));
+}
+
+/// These programs never fence, so their users expect a failover without it.
+void fail_over_without_fencing(Conversion& conversion) {
+  for (Clone& clone : conversion.cluster().clones) make_stateless(clone.primitive);
+  for (Group& group : conversion.cluster().groups) {
+    for (Primitive& member : group.members) make_stateless(member);
+  }
+  conversion.leave_work(
+      "The resources are stateless: as before, they fail over without fencing, and can run twice "
+      "during a split of the network. If a script uses shared data, add a fence device, and unset "
+      "stateless and requires.");
+}
+
+void describe_fencing(Conversion& conversion, Format format, Place place) {
   for (Primitive& device : conversion.cluster().fence_devices) {
     device.meta.emplace_back("failure-policy", "retry");
     device.meta.emplace_back("failure-timeout", "60s");
@@ -107,6 +137,8 @@ void describe_fencing(Conversion& conversion, Place place) {
         "Fencing is on. Install cluster-glue, which has the STONITH plugins, and test with "
         "'systole fence node NODE' that each node can be fenced.");
   }
+  // Heartbeat's resources often have shared data.
+  if (format != Format::kHaresources) return fail_over_without_fencing(conversion);
   // A configuration that enables fencing without any device is invalid. A stopped device makes it
   // valid and is never used, so that a lost node blocks its resources, which is the safe outcome.
   const std::string id = conversion.new_id(place, "fence-placeholder");
@@ -154,8 +186,8 @@ base::Result<Converted> convert(Format format, const std::vector<Source>& source
   if (conversion.cluster().groups.empty() && conversion.cluster().clones.empty()) {
     conversion.fail(first, "there is nothing to convert; the file defines no active resource");
   }
-  describe_fencing(conversion, first);
-  describe_nodes(conversion);
+  describe_fencing(conversion, format, first);
+  describe_nodes(conversion, format);
   describe_plan(conversion);
   conversion.leave_work(cat("Stop and disable ", row.daemon,
                             " on every node before you apply the configuration. Nothing but the "

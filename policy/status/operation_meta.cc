@@ -97,7 +97,7 @@ OnFail default_on_fail(const Status& status, const Failure& failure) {
   }
   if (failure.operation == "stop") {
     // A node that waits for an impossible fencing would be lost to all other services too.
-    if (!status.fencing_possible && is_stateless(failure.rsc)) return OnFail::kBlock;
+    if (!status.fencing_possible && needs_no_fence_device(failure.rsc)) return OnFail::kBlock;
     return status.options.fencing_enabled ? OnFail::kFence : OnFail::kBlock;
   }
   return OnFail::kRestart;

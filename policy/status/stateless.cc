@@ -38,17 +38,26 @@ bool is_stateless(const Resource& resource) {
   return !resource.needs_fencing() && is_declared_stateless(resource);
 }
 
+bool needs_no_fence_device(const Resource& resource) {
+  const bool is_harmless_instance = resource.instance >= 0 && !resource.needs_fencing() &&
+                                    model::is_true(resource.meta.value_or("stateless", "")) &&
+                                    !model::traits_of(resource.agent).shares_data;
+  return is_harmless_instance || is_stateless(resource);
+}
+
 bool has_only_stateless_services(const Status& status) {
   const auto may_share_data = [](const Resource& resource) {
     if (resource.removed && resource.active_on.empty()) return false;
-    return resource.is_primitive() && !resource.is_fence_device() && !is_stateless(resource);
+    return resource.is_primitive() && !resource.is_fence_device() &&
+           !needs_no_fence_device(resource);
   };
   return std::ranges::none_of(status.resources, may_share_data) &&
-         std::ranges::any_of(status.resources, is_stateless);
+         std::ranges::any_of(status.resources, needs_no_fence_device);
 }
 
 bool awaits_fence_device(const Status& status, const Resource& primitive) {
-  return status.options.fencing_enabled && !status.fencing_possible && !is_stateless(primitive);
+  return status.options.fencing_enabled && !status.fencing_possible &&
+         !needs_no_fence_device(primitive);
 }
 
 bool is_abandoned_on(const Status& status, const Resource& resource, NodeId node) {

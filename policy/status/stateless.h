@@ -17,6 +17,10 @@ bool is_declared_stateless(const Resource& resource);
 /// Whether the declaration is in effect. `requires=fencing` overrides it.
 bool is_stateless(const Resource& resource);
 
+/// Whether the resource is stateless, or is an instance of a clone with `stateless=true` and
+/// `requires=nothing`, such as a balancer that serves a stateless address.
+bool needs_no_fence_device(const Resource& resource);
+
 /// Whether there is a stateless resource, and all other primitives are fence devices.
 bool has_only_stateless_services(const Status& status);
 

@@ -74,6 +74,7 @@ KeepalivedGlobals read_keepalived_globals(Conversion& conversion, Block& top) {
                             .value_or(globals.router_id);
     if (const Directive* user = block.take("script_user", "user of the scripts")) {
       globals.script_user = user_in(conversion, *user, user->values);
+      globals.names_script_user = true;
     }
     if (const Directive* sync = block.take("lvs_sync_daemon", "parameter sync_interface")) {
       globals.sync_daemon = sync;
@@ -140,7 +141,7 @@ KeepalivedScript read_keepalived_script(Conversion& conversion, const Directive&
   if (values.size() > 1)
     script.user = user_in(conversion, line, {values.begin() + 1, values.end()});
   if (user != nullptr) script.user = user_in(conversion, *user, user->values);
-  if (globals.script_user.empty() && user == nullptr && values.size() == 1) {
+  if (!globals.names_script_user && user == nullptr && values.size() == 1) {
     conversion.leave_work(
         "Scripts without a user now run as root. keepalived ran them as keepalived_script if that "
         "user existed; add script_user to global_defs and import again to keep that.");

@@ -12,6 +12,7 @@ struct KeepalivedGlobals {
   std::string router_id{};
   /// Who runs a script that names no user; empty for root.
   std::string script_user{};
+  bool names_script_user = false;
   /// The line lvs_sync_daemon, if there is one.
   const Directive* sync_daemon = nullptr;
   /// The timeouts of connections, as parameters of each director.

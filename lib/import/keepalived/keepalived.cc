@@ -194,8 +194,6 @@ int stickiness_of(Conversion& conversion, const std::vector<NodeUnit>& versions)
     if (ties)
       note("between equal priorities, the node with the higher address does not always win");
     if (saturates) note("keepalived limits the priority to 1 to 254, but the scores have no limit");
-    if (conversion.cluster().nodes.size() > 2)
-      note("the group needs quorum: a majority of the nodes");
   }
   return preferred->preempts ? kTieStickiness : kNoPreemptStickiness;
 }

@@ -42,7 +42,8 @@ def apply_import(node, *words, check=True):
     cib = ET.parse(path)
     configuration = cib.find("configuration")
     resources = configuration.find("resources")
-    resources.remove(resources.find("primitive[@id='fence-placeholder']"))
+    for placeholder in resources.findall("primitive[@id='fence-placeholder']"):
+        resources.remove(placeholder)
     resources.append(ET.fromstring(cluster.FENCING))
     ET.SubElement(configuration.find("crm_config/cluster_property_set"), "nvpair",
                   id="action", name="stonith-action", value="off")
@@ -170,3 +171,31 @@ class ImportedKeepalived(cluster.ClusterTest):
         self.add_interface(node1)
         self.wait_state(node1, "MASTER 110")
         self.wait_state(node2, "BACKUP 100")
+
+
+@unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+class ImportedPair(cluster.ClusterTest):
+    """The files are applied as the import has written them, so the cluster has no fence device."""
+
+    lab_options = {"count": 2, "token": 3000}
+
+    def test_the_address_moves_after_a_power_cut(self):
+        node1, node2 = self.lab.nodes
+        instance = "vrrp_instance V {\n interface eth0\n priority 100\n%s virtual_ipaddress {\n 10.99.0.100/24\n }\n}\n"
+        tracked = 'vrrp_script up {\n script "/bin/true"\n}\n' + instance % " track_script {\n up\n }\n"
+        for number, text in enumerate((instance % "", tracked)):
+            node1.install("keepalived.conf", text)
+            node1.run("systole", "import", "keepalived", "/srv/keepalived.conf", "--node", "node1", "--node", "node2",
+                      "--output-dir", f"/srv/new-{number}")
+            node1.run("systole", "apply", "--yes", "--allow-interruption", f"/srv/new-{number}/cib.xml", check=False,
+                      timeout=2 * cluster.SETTLE_SECONDS)
+            labs.wait_until(self.holders, 2 * cluster.SETTLE_SECONDS, "a node has the address")
+            labs.wait_until(lambda: node1.run("systole", "status", check=False).returncode == 0, cluster.SETTLE_SECONDS, "healthy")
+            (lost,) = self.holders()
+            lost.kill()
+            labs.wait_until(self.holders, 2 * cluster.SETTLE_SECONDS, "the other node has the address")
+            lost.start()
+            labs.wait_until(lambda: len(self.online(node2)) == 2, 2 * cluster.SETTLE_SECONDS, "the node has returned")
+
+    def holders(self):
+        return [node for node in self.lab.nodes if node.is_on() and "10.99.0.100" in node.run("ip", "-oneline", "address").stdout]

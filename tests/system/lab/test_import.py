@@ -192,13 +192,12 @@ class ImportTest(MachineTest):
     """Imports files as the manual says."""
 
     def import_file(self, kind, text, *options):
-        """Converts a file on node1, puts the lab's fence device in the place of the placeholder, and applies the result."""
+        """Converts a file on node1, adds the lab's fence device, and applies the result."""
         node = self.lab.nodes[0]
         (node.directory / "srv/source").write_text(text)
         node.run("systole", "import", kind, "/srv/source", "--output-dir", f"/srv/{kind}", *options)
         cib = ET.parse(node.directory / "srv" / kind / "cib.xml")
         resources = cib.find("configuration/resources")
-        resources.remove(resources.find("primitive[@id='fence-placeholder']"))
         resources.append(ET.fromstring(cluster.FENCING))
         # A fenced node stays off until the test starts it.
         ET.SubElement(resources[-1][0], "nvpair", id="stay-off", name="pcmk_reboot_action", value="off")

@@ -25,18 +25,6 @@ def rival_priorities(difference, seen):
     return [standing[node] for node in rivals] if all(node in standing for node in rivals) else []
 
 
-def lacks_quorum(seen):
-    """Whether most nodes are off. A node that is on has at least its own addresses."""
-    return seen is not None and len(seen.original) > 2 * sum(bool(state.addresses) for state in seen.original.values())
-
-
-def is_for_quorum(difference, seen):
-    """Without quorum the addresses are nowhere. Its loss and its return also run hooks."""
-    if difference.kind == "other holder":
-        return lacks_quorum(seen) and not any(difference.imported.values())
-    return bool(difference.section) and lacks_quorum(seen) != lacks_quorum(seen.before)
-
-
 def is_for_nopreempt(difference, seen):
     """One side lets a better node take over, and the other does not."""
     return bool(difference.unit.nopreempt) and len(set(rival_priorities(difference, seen))) == 2
@@ -87,7 +75,6 @@ class Excuse:
 
 
 EXCUSES = (
-    Excuse("no quorum", "needs quorum", is_for_quorum),
     Excuse("nopreempt differs between the nodes", "nopreempt differs between the nodes", is_for_nopreempt),
     Excuse("priorities beyond 1 to 254", "limits the priority to 1 to 254", is_for_limit),
     Excuse("election between equal priorities", "between equal priorities", is_for_tie),

@@ -267,10 +267,9 @@ class Systole(Side):
 
     @staticmethod
     def add_fencing(path):
-        """Replaces the placeholder, as the report asks. A fenced node stays off until a step boots it."""
+        """Adds a fence device. A fenced node stays off until a step boots it."""
         cib = ET.parse(path)
         resources = cib.find("configuration/resources")
-        resources.remove(resources.find("primitive[@id='fence-placeholder']"))
         resources.append(ET.fromstring(cluster.FENCING))
         ET.SubElement(cib.find("configuration/crm_config/cluster_property_set"), "nvpair",
                       id="action", name="stonith-action", value="off")

@@ -34,10 +34,10 @@ class Excuses(unittest.TestCase):
     everything = "; ".join(excuse.words for excuse in excuses.EXCUSES)
 
     def test_needs_an_approximated_line_of_the_same_instance(self):
-        both = side(["node1"], off=NODES[1:]), side(off=NODES[1:])
-        self.assertEqual(verdicts(*both, "the cluster needs quorum"), ["excused: no quorum"])
-        self.assertEqual(verdicts(*both, "the cluster needs quorum", outcome="dropped"), [None])
-        self.assertEqual(verdicts(*both, "the cluster needs quorum", section="VI_2"), [None])
+        both, words = (side(["node1"]), side(["node2"])), "nopreempt differs between the nodes"
+        self.assertEqual(verdicts(*both, words), [f"excused: {words}"])
+        self.assertEqual(verdicts(*both, words, outcome="dropped"), [None])
+        self.assertEqual(verdicts(*both, words, section="VI_2"), [None])
         self.assertEqual(verdicts(*both, "the cluster behaves differently"), [None])
 
     def test_nothing_excuses_a_lost_or_doubled_address(self):

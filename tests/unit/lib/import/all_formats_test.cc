@@ -88,6 +88,22 @@ TEST(ImportAnyFormat, LetsEveryFailureExpire) {
   }
 }
 
+TEST(ImportAnyFormat, NeedsNoFencingIfTheSourceSharesNoData) {
+  for (const FormatSample& sample : kFormatSamples) {
+    const bool is_stateless = sample.format != Format::kHaresources;
+    EXPECT_EQ(sample.import({}).cib().find(R"(name="stateless")") != std::string::npos,
+              is_stateless);
+  }
+}
+
+TEST(ImportAnyFormat, NamesANoBreakSpace) {
+  for (FormatSample sample : kFormatSamples) {
+    sample.text.insert(0, "# a\u00A0comment\n\u00A0");
+    EXPECT_THAT(sample.import({.lenient = true}).error(),
+                HasSubstr("main:2: the line has a no-break space"));
+  }
+}
+
 TEST(ImportAnyFormat, RefusesToMoveTheOwnAddressOfANode) {
   constexpr const char* kMessage = "192.0.2.1 is the own address of a node";
   for (const FormatSample& sample : kFormatSamples) {
