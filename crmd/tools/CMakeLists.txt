@@ -12,7 +12,9 @@ systole_library(crmd_tools
     attrd_updater/attrd_updater.cc
     cib_connector.cc
     cibadmin/access_view.cc
+    cibadmin/caller_reads.cc
     cibadmin/cibadmin.cc
+    cibadmin/merged_write.cc
     cibadmin/options.cc
     cibsecret/cib_parameter.cc
     cibsecret/cibsecret.cc
@@ -66,7 +68,7 @@ systole_library(crmd_tools
     xml_input.cc
     cibadmin/upgrade.cc
     crm_attribute/agent_values.cc
-  DEPS lib_base lib_cib lib_cib_model lib_cli lib_client lib_ipc lib_model lib_ocf
+  DEPS lib_base lib_cib lib_cib_model lib_cli lib_client lib_ipc lib_merge lib_model lib_ocf
        lib_process_child lib_xml
        crmd_schema_notice crmd_tickets policy_core policy_render
 )

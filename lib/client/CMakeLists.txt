@@ -8,6 +8,7 @@ systole_library(lib_client
     cib_file.cc
     cib_message.cc
     cib_watcher.cc
+    conditional_patch.cc
     control_message.cc
     controller_client.cc
     executor_client.cc

@@ -13,6 +13,7 @@ systole_library(lib_process_child
     process_group.cc
     processor.cc
     spawn.cc
+    start_time.cc
     priority.cc
     thread_activity.cc
     questions.cc

@@ -1,6 +1,7 @@
 systole_library(lib_xml
   SOURCES
     child_index.cc
+    children.cc
     clean_text.cc
     document.cc
     element.cc

@@ -30,6 +30,7 @@ LAYERS = {
     "lib/model": ["lib/base"],
     "lib/xml": ["lib/base"],
     "lib/text": ["lib/base", "lib/xml"],
+    "lib/merge": ["lib/base", "lib/text", "lib/xml"],
     "lib/daemon": ["lib/base"],
     "lib/process": ["lib/base", "lib/daemon"],
     "lib/ipc": ["lib/base", "lib/daemon", "lib/xml"],

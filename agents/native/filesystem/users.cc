@@ -18,6 +18,7 @@
 #include "agents/native/filesystem/proc.h"
 #include "lib/base/strings.h"
 #include "lib/process/pidfd.h"
+#include "lib/process/start_time.h"
 
 namespace systole::native::filesystem {
 namespace {
@@ -166,14 +167,6 @@ class Scanner {
   std::map<int, bool> answers_;
 };
 
-std::string start_time_of(pid_t pid) {
-  // This is field 22 of proc(5). The name in field 2 can contain anything.
-  constexpr size_t kAfterName = 19;
-  const std::string status = read_in_proc(base::cat(pid, "/stat"));
-  const auto fields = base::split(std::string_view(status).substr(status.rfind(')') + 1), " ");
-  return fields.size() > kAfterName ? std::string(fields[kAfterName]) : "";
-}
-
 std::set<pid_t> own_ancestry() {
   std::set<pid_t> pids = {1};
   pid_t pid = getpid();
@@ -190,7 +183,7 @@ std::vector<User> find_users(const Wanted& wanted) {
   const std::set<pid_t> ancestry = own_ancestry();
   Scanner scanner(wanted);
   for (const pid_t pid : ids_in("/proc")) {
-    std::string start_time = start_time_of(pid);
+    std::string start_time = process::start_time_of(pid);
     const std::optional<int> used = scanner.scan_process(pid);
     if (!used) continue;
     const std::string name(base::trim(read_in_proc(base::cat(pid, "/comm"))));
@@ -205,7 +198,7 @@ std::vector<User> find_users(const Wanted& wanted) {
 
 void send_signal(const User& user, int signal) {
   const process::UniqueFd handle = process::open_pidfd(user.pid);
-  if (start_time_of(user.pid) != user.start_time) return;
+  if (process::start_time_of(user.pid) != user.start_time) return;
   if (handle) {
     syscall(SYS_pidfd_send_signal, handle.get(), signal, nullptr, 0);
   } else {

@@ -4,7 +4,6 @@ systole_library(crmd_admin_change
     agent_verdicts.cc
     application.cc
     assignment.cc
-    children.cc
     cluster_parts.cc
     commit.cc
     crm_resource.cc
@@ -30,8 +29,7 @@ systole_library(crmd_admin_change
     revert.cc
     subject.cc
     temporary.cc
-    undo.cc
     witness_consent.cc
   DEPS crmd_admin_machines policy_core policy_render_view policy_verify policy_view
-       lib_cib_store lib_history lib_ocf lib_process_child
+       lib_cib_store lib_history lib_merge lib_ocf lib_process_child
 )

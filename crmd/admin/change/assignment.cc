@@ -73,7 +73,8 @@ base::Result<std::string> duration_value(const Assignment& wanted) {
   if (!length) return wrong_value(wanted, "a duration such as 90s or 5min");
   // crmsh and pcs accept only a whole number with one unit.
   const std::size_t unit = std::min(value.find_first_not_of("0123456789"), value.size());
-  const bool is_simple = std::ranges::count(base::split("ms s m min h", " "), value.substr(unit)) > 0;
+  const bool is_simple =
+      std::ranges::count(base::split("ms s m min h", " "), value.substr(unit)) > 0;
   return is_simple || unit == value.size() ? value : base::cib_duration(*length);
 }
 

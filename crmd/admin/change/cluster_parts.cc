@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "crmd/admin/change/children.h"
 #include "crmd/admin/change/witness_consent.h"
 #include "lib/base/strings.h"
 #include "lib/model/witness.h"
+#include "lib/xml/children.h"
 #include "lib/xml/document.h"
 #include "lib/xml/xpath.h"
 
@@ -78,23 +78,23 @@ base::Result<void> keep_nodes(xml::Element wanted, xml::Element current, Warning
   if (auto matched = match_nodes(wanted, current, warnings); !matched) return matched;
   for (const xml::Element node : known_nodes.children("node")) {
     if (nodes.first_child("node", node.id())) continue;
-    insert_at_same_place(nodes, node);
+    xml::insert_at_same_place(nodes, node);
     if (!lists_nodes || node.attribute("type") == "remote") continue;
     warnings.push_back(base::cat("Node ", node.attribute_or("uname", node.id()),
                                  " is not in the new configuration, but it is kept. To remove a "
                                  "node, use systole cluster remove."));
   }
-  reorder_children(nodes, Children(known_nodes).keys_shared_with(Children(nodes)));
+  xml::reorder_children(nodes, xml::Children(known_nodes).keys_shared_with(xml::Children(nodes)));
   return {};
 }
 
 void insert_pair(xml::Element section, xml::Element pair) {
   xml::Element set = section.first_child("cluster_property_set", pair.parent().id());
   if (!set) {
-    set = insert_at_same_place(section, pair.parent());
+    set = xml::insert_at_same_place(section, pair.parent());
     set.remove_children();
   }
-  insert_at_same_place(set, pair);
+  xml::insert_at_same_place(set, pair);
 }
 
 /// The property must agree with the files on the nodes, which no configuration changes.
@@ -132,7 +132,7 @@ base::Result<void> keep_cluster_parts(xml::Element wanted, xml::Element current,
   keep_maintained_properties(wanted, current);
   keep_witness(wanted, current, warnings);
   warn_of_lost_cover(wanted, current, warnings);
-  reorder_children(wanted, Children(current).keys_shared_with(Children(wanted)));
+  xml::reorder_children(wanted, xml::Children(current).keys_shared_with(xml::Children(wanted)));
   return {};
 }
 

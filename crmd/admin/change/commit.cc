@@ -13,6 +13,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/store/durable_file.h"
 #include "lib/client/cib_file.h"
+#include "lib/client/conditional_patch.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -31,11 +32,6 @@ constexpr int kAttempts = 15;
 
 constexpr std::size_t kActionsShown = 5;
 constexpr std::string_view kUnconfirmed = "the change was not confirmed: ";
-
-bool is_version_mismatch(const Result<void>& verdict) {
-  return !verdict &&
-         (verdict.error().code == Errc::kOldData || verdict.error().code == Errc::kNeedResync);
-}
 
 base::Error changed_by_another(xml::Element cib, const Preview& preview) {
   std::string who = "somebody";
@@ -84,22 +80,6 @@ Result<void> check_actions(xml::Element cib, xml::Element configuration, const P
           cat("nothing was changed, because the cluster would now act differently from the plan; "
               "run the command again for a new plan",
               only_in(now, shown, "new"), only_in(shown, now, "no longer"))};
-}
-
-/// Sends `patch` up to `attempts` times, each time for the newest status counter of its epoch.
-Result<client::CibAnswer> send_patch(client::CibClient& target, xml::Element patch, int attempts) {
-  const xml::Element source = patch.first_child("version").first_child("source");
-  const cib::Version checked = cib::read_version(source);
-  for (int attempt = 1;; ++attempt) {
-    auto answer = target.call({.operation = cib::Operation::kApplyDiff, .input = patch});
-    if (!answer || !is_version_mismatch(answer->verdict) || attempt == attempts) return answer;
-    const auto root =
-        target.call({.options = cib::CallOption::kScopeLocal | cib::CallOption::kNoChildren});
-    if (!root || !root->verdict || !root->data) return answer;
-    const cib::Version version = cib::read_version(root->data->root());
-    if (version.admin_epoch != checked.admin_epoch || version.epoch != checked.epoch) return answer;
-    cib::write_version(source, version);
-  }
 }
 
 base::Error commit_failure(const base::Error& error) {
@@ -154,11 +134,11 @@ Result<Commit> commit(client::CibClient& target, const Preview& preview,
     }
     if (auto same = check_actions(root, wanted.root(), preview, now()); !same) return same.error();
 
-    const xml::Document patch = conditional_patch(root, wanted.root(), version);
-    const auto answer =
-        send_patch(target, patch.root(), attempt < kExactAttempts ? 1 : kQuickAttempts);
+    const xml::Document patch = client::conditional_patch(root, wanted.root(), version);
+    const auto answer = client::send_patch(target, {.input = patch.root()},
+                                           attempt < kExactAttempts ? 1 : kQuickAttempts);
     if (!answer) return commit_failure(answer.error());
-    if (is_version_mismatch(answer->verdict)) continue;
+    if (client::is_version_mismatch(answer->verdict)) continue;
     if (!answer->verdict) return commit_failure(answer->verdict.error());
     return Commit{.cib = *std::move(cib),
                   .version = {version.admin_epoch, cib::successor(version.epoch), 0},

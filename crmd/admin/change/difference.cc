@@ -6,9 +6,9 @@
 #include <map>
 #include <unordered_map>
 
-#include "crmd/admin/change/children.h"
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
+#include "lib/xml/children.h"
 #include "lib/xml/document.h"
 
 namespace systole::crmd::change {
@@ -113,7 +113,7 @@ class SettingList {
       add_children(element, name + " ", "");
     } else if (element.is("operations") || !pair_prefix(element).empty()) {
       const std::string values = attribute_text(element, {"id"});
-      if (!values.empty()) add(cat(prefix, element_name(element)), values);
+      if (!values.empty()) add(cat(prefix, xml::element_name(element)), values);
       add_children(element, prefix + pair_prefix(element),
                    has_several_sets(element) ? cat(" (in ", element.id(), ")") : "");
     } else {
@@ -182,14 +182,14 @@ class Objects {
 
   const std::vector<xml::Element>& all() const { return all_; }
   xml::Element counterpart(xml::Element object) const {
-    const auto found = by_name_.find(element_name(object));
+    const auto found = by_name_.find(xml::element_name(object));
     return found == by_name_.end() ? xml::Element() : found->second;
   }
 
  private:
   void add(xml::Element object) {
     all_.push_back(object);
-    by_name_.emplace(element_name(object), object);
+    by_name_.emplace(xml::element_name(object), object);
     for (const xml::Element child : object.children()) {
       if (is_member(child)) add(child);
     }
@@ -217,8 +217,8 @@ bool has_members(xml::Element object) {
 
 /// The order of resources and constraints can decide between equal scores.
 void compare_order(xml::Element before, xml::Element after, std::vector<ObjectChange>& changes) {
-  const Children old_objects(before);
-  const Children new_objects(after);
+  const xml::Children old_objects(before);
+  const xml::Children new_objects(after);
   const std::vector<std::string> old_order = old_objects.keys_shared_with(new_objects);
   const std::vector<std::string> new_order = new_objects.keys_shared_with(old_objects);
   std::vector<std::string> old_ids;

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "crmd/admin/change/children.h"
 #include "crmd/admin/change/editing.h"
 #include "crmd/admin/change/operations.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 #include "lib/model/scalars.h"
+#include "lib/xml/children.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -80,11 +80,11 @@ void restore_mark(xml::Element wanted, MaintenanceSwitch target, xml::Element pa
   const xml::Element original = pair.parent();
   xml::Element set = target.owner.first_child(original.name(), original.id());
   if (!has_id(wanted, original.id())) {
-    set = insert_at_same_place(target.owner, original);
+    set = xml::insert_at_same_place(target.owner, original);
     set.remove_children();
   }
   if (set && !set.first_child("rule") && !has_id(wanted, pair.id())) {
-    insert_at_same_place(set, pair);
+    xml::insert_at_same_place(set, pair);
   } else {
     turn_maintenance(wanted, target, true);
   }

@@ -1,8 +1,8 @@
 #include "crmd/admin/change/masked_values.h"
 
-#include "crmd/admin/change/children.h"
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
+#include "lib/xml/children.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -42,14 +42,14 @@ base::Result<void> restore_masked_values(xml::Element wanted, xml::Element curre
     if (value == mask) continue;
     const bool is_whole_value = mask.find_first_not_of('*') == std::string::npos;
     const std::string subject = base::cat("'", pair.attribute_or("name", ""), "' of ",
-                                          element_name(pair.parent().parent()));
+                                          xml::element_name(pair.parent().parent()));
     if (known && (is_whole_value || text::mask_text(value) == mask)) {
       pair.set_attribute("value", value);
       warnings.push_back(base::cat("The file has asterisks for ", subject, "; its value is kept."));
     } else if (is_whole_value || text::mask_text(value) != value) {
       return {base::Errc::kInvalidArgument,
               base::cat(pair.line() > 0 ? base::cat("line ", pair.line(), ": ") : "", "element ",
-                        element_name(pair), ": the value of ", subject,
+                        xml::element_name(pair), ": the value of ", subject,
                         " is masked with asterisks; write the real value")};
     }
   }

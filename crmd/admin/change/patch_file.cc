@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "crmd/admin/change/children.h"
 #include "lib/base/strings.h"
 #include "lib/cib/apply_changes.h"
+#include "lib/xml/children.h"
 #include "lib/xml/xpath.h"
 
 namespace systole::crmd::change {
@@ -38,8 +38,9 @@ base::Result<bool> is_done(xml::Element cib, xml::Element change) {
   for (const xml::Element existing : target.nodes()) {
     if (xml::same_content(existing, created)) return true;
     if (!created.is_comment() && !created.id().empty() &&
-        element_name(existing) == element_name(created)) {
-      return change_error(change, cat(element_name(created), " already exists with other content"));
+        xml::element_name(existing) == xml::element_name(created)) {
+      return change_error(change,
+                          cat(xml::element_name(created), " already exists with other content"));
     }
   }
   return false;

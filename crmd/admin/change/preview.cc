@@ -11,6 +11,7 @@
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
+#include "lib/client/conditional_patch.h"
 #include "lib/ipc/credentials.h"
 #include "lib/text/masking.h"
 #include "lib/xml/xpath.h"
@@ -79,7 +80,7 @@ void check_access(client::CibClient& target, Preview& preview) {
                                    ", so the prediction can be wrong."));
   }
   if (preview.changes.empty()) return;
-  const xml::Document patch = conditional_patch(cib, preview.configuration.root(), {});
+  const xml::Document patch = client::conditional_patch(cib, preview.configuration.root(), {});
   patch.root().first_child("version").remove();
   const auto allowed = target.change({.operation = cib::Operation::kApplyDiff,
                                       .options = cib::CallOption::kDryRun,

@@ -10,7 +10,6 @@
 #include "crmd/admin/change/recorded_values.h"
 #include "crmd/admin/change/revert.h"
 #include "lib/base/strings.h"
-#include "lib/cib/patch_writer.h"
 #include "lib/cib/schemas.h"
 #include "lib/cib/upgrade/upgrade.h"
 #include "lib/client/cib_file.h"
@@ -273,14 +272,6 @@ Result<Proposal> propose(xml::Element cib, const Invocation& invocation, Visibil
         "Delete the conflict file afterwards to dismiss its warning.");
   }
   return proposal;
-}
-
-xml::Document conditional_patch(xml::Element cib, xml::Element configuration,
-                                const cib::Version& version) {
-  cib::PatchWriter writer;
-  std::string path = "/cib/configuration";
-  cib::compare(writer, path, cib.first_child("configuration"), configuration);
-  return std::move(writer).finish(version, {version.admin_epoch, cib::successor(version.epoch), 0});
 }
 
 }  // namespace systole::crmd::change

@@ -24,9 +24,4 @@ enum class Visibility : std::uint8_t { kWhole, kFiltered };
 base::Result<Proposal> propose(xml::Element cib, const Invocation& invocation,
                                Visibility visibility);
 
-/// The patch from the configuration of `cib` to `configuration`. It applies only to exactly
-/// `version` of the CIB.
-xml::Document conditional_patch(xml::Element cib, xml::Element configuration,
-                                const cib::Version& version);
-
 }  // namespace systole::crmd::change

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "crmd/admin/change/children.h"
 #include "crmd/admin/change/editing.h"
 #include "lib/base/strings.h"
 #include "lib/model/records.h"
+#include "lib/xml/children.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -77,7 +77,7 @@ xml::Element counterpart_in(xml::Element wanted, xml::Element original) {
   xml::Element found = original.id().empty() ? parent.first_child(original.name())
                                              : parent.first_child(original.name(), original.id());
   if (found) return found;
-  found = insert_at_same_place(parent, original);
+  found = xml::insert_at_same_place(parent, original);
   found.remove_children();
   return found;
 }
@@ -102,7 +102,7 @@ void keep_recorded_values(xml::Element wanted, xml::Element current, Warnings& w
     // A ban goes with its resource.
     const auto resource = element.attribute("rsc");
     if (resource && !find_resource(wanted, *resource)) continue;
-    insert_at_same_place(counterpart_in(wanted, element.parent()), element);
+    xml::insert_at_same_place(counterpart_in(wanted, element.parent()), element);
   }
 }
 

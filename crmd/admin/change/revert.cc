@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <utility>
 
-#include "crmd/admin/change/undo.h"
 #include "lib/base/strings.h"
 #include "lib/cib/version.h"
 #include "lib/client/file_input.h"
+#include "lib/merge/undo.h"
 #include "lib/text/masking.h"
 
 namespace systole::crmd::change {
@@ -129,6 +129,13 @@ bool may_have_replaced_secret(const ConfigurationChange& change) {
   });
 }
 
+Result<void> undo_or_advise(xml::Element configuration, const merge::PastChange& change) {
+  Result<void> undone = merge::undo(configuration, change);
+  if (undone || undone.error().code != Errc::kPatchFailed) return undone;
+  return {Errc::kPatchFailed,
+          cat(undone.error().message, " was changed again later; revert the later change first")};
+}
+
 Result<void> undo_event(xml::Element cib, const ConfigurationChange& change,
                         const std::pair<State, State>& states, const std::string& backup_folder) {
   const xml::Element configuration = cib.first_child("configuration");
@@ -137,7 +144,7 @@ Result<void> undo_event(xml::Element cib, const ConfigurationChange& change,
   auto original_before = find_original(before, cib, backup_folder);
   auto original_after = original_before ? find_original(after, cib, backup_folder) : std::nullopt;
   if (original_before && original_after) {
-    return undo(configuration, {*std::move(original_before), *std::move(original_after)});
+    return undo_or_advise(configuration, {*std::move(original_before), *std::move(original_after)});
   }
   if (may_have_replaced_secret(change)) {
     return {Errc::kUnsafe,
@@ -146,8 +153,9 @@ Result<void> undo_event(xml::Element cib, const ConfigurationChange& change,
                 backup_folder,
                 " has that version. Try as root on another node, or undo the change by hand")};
   }
-  return undo(configuration, {xml::Document::copy_of(before.first_child("configuration")),
-                              xml::Document::copy_of(after.first_child("configuration")), true});
+  return undo_or_advise(configuration,
+                        {xml::Document::copy_of(before.first_child("configuration")),
+                         xml::Document::copy_of(after.first_child("configuration")), true});
 }
 
 }  // namespace

@@ -8,6 +8,8 @@
 
 #include "crmd/tools/cib_connector.h"
 #include "crmd/tools/cibadmin/access_view.h"
+#include "crmd/tools/cibadmin/caller_reads.h"
+#include "crmd/tools/cibadmin/merged_write.h"
 #include "crmd/tools/cibadmin/options.h"
 #include "crmd/tools/cibadmin/upgrade.h"
 #include "crmd/tools/document_output.h"
@@ -181,6 +183,30 @@ ExitCode report_no_connection(const client::CibSource& source, const base::Error
   return cli::exit_code_for(told.code);
 }
 
+/// pcs reads with --local, and writes with --verbose. Other callers keep a plain replacement,
+/// because a script that restores its backup means to undo everything since.
+base::Result<client::CibAnswer> call_cluster(client::CibClient& cib, const client::CibCall& call,
+                                             const CommandLine& line) {
+  if (call.operation == Operation::kQuery) {
+    auto answer = cib.call(call);
+    if (!line.has(kLocal) || line.has(kXpath) || line.has(kNoChildren) || !answer ||
+        !answer->verdict || !answer->data)
+      return answer;
+    const xml::Element root = answer->data->root();
+    const xml::Element read = root.is("configuration") ? root : root.first_child("configuration");
+    if (read) CallerReads().add(read);
+    return answer;
+  }
+  CallerReads reads;
+  const auto edit = line.verbosity > 0 ? find_edit(call, reads.configurations()) : std::nullopt;
+  auto answer = edit ? write_merged(cib, call, *edit) : cib.call(call);
+  if (!answer || !answer->verdict) return answer;
+  reads.clear();
+  // The caller may go on with the document that it has.
+  if (edit) reads.add(edit->wanted.root());
+  return answer;
+}
+
 ExitCode execute(const CommandLine& line, const Command& command, Output& output) {
   if (command.is_dangerous && !line.has(kForce)) {
     output.error(
@@ -222,7 +248,8 @@ ExitCode execute(const CommandLine& line, const Command& command, Output& output
       return cli::exit_code_for(prepared.error().code);
     }
   }
-  const base::Result<client::CibAnswer> answer = (*cib)->call(call);
+  const base::Result<client::CibAnswer> answer =
+      is_live ? call_cluster(**cib, call, line) : (*cib)->call(call);
   if (!answer) {
     const std::string name =
         is_live ? base::cat(" ", cib::wire_name(command.operation)) : std::string();

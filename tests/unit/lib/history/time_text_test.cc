@@ -41,8 +41,9 @@ TEST(StrictDuration, ReadsAllOfTheText) {
     EXPECT_EQ(text::parse_strict_duration(given), Milliseconds(expected)) << given;
   }
   EXPECT_EQ(text::parse_strict_duration("999999w"), std::chrono::years(200));
-  for (const char* given : {"", " ", "s", "-1s", "1:30", "1,000", "1m30", "1m-3s", "1 30s", "1.2.3s",
-                            "1e3", "inf", "nan", "0x10", "1month", "5sx", "1s,", "P", "PT-1S"}) {
+  for (const char* given :
+       {"", " ", "s", "-1s", "1:30", "1,000", "1m30", "1m-3s", "1 30s", "1.2.3s", "1e3", "inf",
+        "nan", "0x10", "1month", "5sx", "1s,", "P", "PT-1S"}) {
     EXPECT_EQ(text::parse_strict_duration(given), std::nullopt) << given;
   }
 }

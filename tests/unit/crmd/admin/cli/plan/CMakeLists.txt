@@ -1,5 +1,5 @@
 systole_test(crmd_admin_cli_plan_test
-  SOURCES commit_test.cc downtime_test.cc outcome_test.cc undo_test.cc
+  SOURCES commit_test.cc downtime_test.cc outcome_test.cc
   DEPS crmd_admin_change
 )
 

@@ -1,12 +1,12 @@
-#include "crmd/admin/change/undo.h"
+#include "lib/merge/undo.h"
 
 #include <set>
 
-#include "crmd/admin/change/children.h"
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
+#include "lib/xml/children.h"
 
-namespace systole::crmd::change {
+namespace systole::merge {
 namespace {
 
 using base::cat;
@@ -27,12 +27,11 @@ bool contains_mask(xml::Element element) {
 }
 
 base::Error changed_later(xml::Element element) {
-  return {base::Errc::kPatchFailed,
-          cat(element_name(element), " was changed again later; revert the later change first")};
+  return {base::Errc::kPatchFailed, xml::element_name(element)};
 }
 
 base::Error lacks_secret(xml::Element element) {
-  return {base::Errc::kUnsafe, cat(element_name(element),
+  return {base::Errc::kUnsafe, cat(xml::element_name(element),
                                    " contained a secret, and the history does not store secrets")};
 }
 
@@ -44,8 +43,8 @@ class Undo {
 
   Result<void> element(xml::Element now, xml::Element before, xml::Element after) const {
     if (auto undone = attributes(now, before, after); !undone) return undone;
-    const Children old_children(before);
-    const Children new_children(after);
+    const xml::Children old_children(before);
+    const xml::Children new_children(after);
     Result<void> undone = remove_created(now, old_children, new_children);
     if (undone) undone = restore_order(now, old_children, new_children);
     return undone ? restore_children(now, old_children, new_children) : undone;
@@ -79,10 +78,10 @@ class Undo {
     return {};
   }
 
-  Result<void> remove_created(xml::Element now, const Children& before,
-                              const Children& after) const {
-    const Children present(now);
-    for (const Children::Entry& entry : after.entries()) {
+  Result<void> remove_created(xml::Element now, const xml::Children& before,
+                              const xml::Children& after) const {
+    const xml::Children present(now);
+    for (const xml::Children::Entry& entry : after.entries()) {
       xml::Element child = present.find(entry.key);
       if (!child || before.find(entry.key)) continue;
       if (!is_same(child, entry.element)) return changed_later(child);
@@ -91,10 +90,10 @@ class Undo {
     return {};
   }
 
-  static Result<void> restore_order(xml::Element now, const Children& before,
-                                    const Children& after) {
-    const Children present(now);
-    const auto common = [&](const Children& list) {
+  static Result<void> restore_order(xml::Element now, const xml::Children& before,
+                                    const xml::Children& after) {
+    const xml::Children present(now);
+    const auto common = [&](const xml::Children& list) {
       std::vector<std::string> keys = list.keys_shared_with(present);
       std::erase_if(keys,
                     [&](const std::string& key) { return !before.find(key) || !after.find(key); });
@@ -103,13 +102,13 @@ class Undo {
     const std::vector<std::string> old_order = common(before);
     if (old_order == common(after) || old_order == common(present)) return {};
     if (common(present) != common(after)) return changed_later(now);
-    reorder_children(now, old_order);
+    xml::reorder_children(now, old_order);
     return {};
   }
 
-  Result<void> restore_children(xml::Element now, const Children& before,
-                                const Children& after) const {
-    const Children present(now);
+  Result<void> restore_children(xml::Element now, const xml::Children& before,
+                                const xml::Children& after) const {
+    const xml::Children present(now);
     xml::Element next = *now.nodes().begin();
     for (const auto& [key, old_child] : before.entries()) {
       const xml::Element new_child = after.find(key);
@@ -137,4 +136,4 @@ Result<void> undo(xml::Element configuration, const PastChange& change) {
   return Undo(change.masked).element(configuration, change.before.root(), change.after.root());
 }
 
-}  // namespace systole::crmd::change
+}  // namespace systole::merge

@@ -1,15 +1,15 @@
-#include "crmd/admin/change/children.h"
+#include "lib/xml/children.h"
 
 #include <unordered_set>
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::change {
+namespace systole::xml {
 
-Children::Children(xml::Element parent) {
+Children::Children(Element parent) {
   if (!parent) return;
   std::unordered_map<std::string, int> occurrences;
-  for (const xml::Element child : parent.nodes()) {
+  for (const Element child : parent.nodes()) {
     const std::string name =
         child.is_comment() ? base::cat("!", child.text()) : element_name(child);
     std::string key = base::cat(occurrences[name]++, " ", name);
@@ -18,9 +18,9 @@ Children::Children(xml::Element parent) {
   }
 }
 
-xml::Element Children::find(const std::string& key) const {
+Element Children::find(const std::string& key) const {
   const auto found = by_key_.find(key);
-  return found == by_key_.end() ? xml::Element() : found->second;
+  return found == by_key_.end() ? Element() : found->second;
 }
 
 std::vector<std::string> Children::keys_shared_with(const Children& other) const {
@@ -31,18 +31,18 @@ std::vector<std::string> Children::keys_shared_with(const Children& other) const
   return keys;
 }
 
-xml::Element insert_at_same_place(xml::Element parent, xml::Element source) {
+Element insert_at_same_place(Element parent, Element source) {
   const Children present(parent);
   const Children siblings(source.parent());
-  xml::Element next = *parent.nodes().begin();
+  Element next = *parent.nodes().begin();
   for (const Children::Entry& sibling : siblings.entries()) {
     if (sibling.element == source) break;
-    if (const xml::Element earlier = present.find(sibling.key)) next = earlier.next_node();
+    if (const Element earlier = present.find(sibling.key)) next = earlier.next_node();
   }
   return parent.insert_copy(source, next);
 }
 
-void reorder_children(xml::Element parent, const std::vector<std::string>& keys) {
+void reorder_children(Element parent, const std::vector<std::string>& keys) {
   const Children children(parent);
   const std::unordered_set<std::string> moved(keys.begin(), keys.end());
   auto next_key = keys.begin();
@@ -51,9 +51,9 @@ void reorder_children(xml::Element parent, const std::vector<std::string>& keys)
   }
 }
 
-std::string element_name(xml::Element element) {
+std::string element_name(Element element) {
   if (element.is_comment() || element.id().empty()) return std::string(element.name());
   return base::cat(element.name(), " '", element.id(), "'");
 }
 
-}  // namespace systole::crmd::change
+}  // namespace systole::xml

@@ -1,10 +1,10 @@
-#include "crmd/admin/change/undo.h"
+#include "lib/merge/undo.h"
 
 #include <gtest/gtest.h>
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::change {
+namespace systole::merge {
 namespace {
 
 xml::Document wrapped(std::string_view content) {
@@ -47,7 +47,7 @@ TEST(Undo, ChangesNothing_WhenItIsUndoneAlready) {
 }
 
 TEST(Undo, Refuses_WhenALaterChangeTouchedTheSamePlace) {
-  const std::string refusal = "a '1' was changed again later; revert the later change first";
+  const std::string refusal = "a '1'";
   EXPECT_EQ(undone("<a id='1' x='1'/>", "<a id='1' x='2'/>", "<a id='1' x='3'/>"), refusal);
   EXPECT_EQ(undone("<a id='1' x='1'/>", "<a id='1' x='2'/>", ""), refusal);
   EXPECT_EQ(undone("", "<a id='1'/>", "<a id='1'><b/></a>"), refusal);
@@ -70,4 +70,4 @@ TEST(Undo, RemovesACreatedSecret_ThatTheHistoryHasMasked) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::change
+}  // namespace systole::merge

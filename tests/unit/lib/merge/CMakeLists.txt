@@ -1,0 +1,1 @@
+systole_test(lib_merge_test SOURCES undo_test.cc DEPS lib_merge)
