@@ -3,6 +3,7 @@ pkg_check_modules(YAML_CPP REQUIRED IMPORTED_TARGET GLOBAL yaml-cpp)
 file(GLOB kinds CONFIGURE_DEPENDS kinds/*.cc)
 systole_library(crmd_admin_services
   SOURCES
+    agent_text.cc
     candidates.cc
     claims.cc
     cluster_files.cc
@@ -33,7 +34,8 @@ systole_library(crmd_admin_services
     words.cc
     writing.cc
     file/file_change.cc
-    file/omitted_settings.cc
+    file/further_settings.cc
+    file/object_settings.cc
     file/renamed_entries.cc
     file/services_file.cc
     file/yaml_tree.cc

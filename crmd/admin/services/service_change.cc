@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/machines/start_conditions.h"
+#include "crmd/admin/services/agent_text.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/service_index.h"
 #include "crmd/admin/services/stopping.h"
@@ -27,6 +28,12 @@ base::Result<void> check_parameters(const Member& member, const Member* old) {
     return {base::Errc::kUsage,
             base::cat(agent, " has no parameter '", name, "'",
                       intended ? base::cat("; did you mean ", *intended, "?") : "")};
+  }
+  const std::string embedded = member.note(kEmbeddedNames);
+  for (const std::string_view name : base::split(embedded, " ")) {
+    if (member.metadata.parameter(name) == nullptr) continue;
+    return {base::Errc::kUsage, base::cat("write a comma before the parameter ", name,
+                                          ", or put the value that contains it in quotes")};
   }
   for (const ocf::ParameterMetadata& parameter : member.metadata.parameters) {
     const bool has_default = !parameter.default_value.value_or("").empty();
@@ -162,6 +169,7 @@ base::Result<change::Plan> ServiceChange::plan() {
     const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
     const auto open = done ? open_differences(configuration, differences_) : done.error();
     base::Result<void> written = open ? write_differences(configuration, *open) : open.error();
+    if (written && last_edit_) written = last_edit_(configuration);
     if (!written) return written;
     cover_by_witness(configuration, *open, is_asked_);
     for (const std::string& id : review_.work().paused) change::remove_temporary(configuration, id);

@@ -25,6 +25,8 @@ class ServiceChange {
   base::Result<void> add(xml::Element configuration, Difference difference);
   /// An edit that is made before the services are written.
   void begin_with(Edit edit) { first_edit_ = std::move(edit); }
+  /// An edit that is made after the services are written.
+  void end_with(Edit edit) { last_edit_ = std::move(edit); }
 
   /// The plan refers to this object. Its steps are complete only in apply().
   base::Result<change::Plan> plan();
@@ -44,6 +46,7 @@ class ServiceChange {
   std::vector<Difference> differences_;
   std::vector<std::string> early_stops_;  ///< see stopping.h
   Edit first_edit_;
+  Edit last_edit_;
 };
 
 /// Removes the start conditions of the units that have ceased to be resources since the

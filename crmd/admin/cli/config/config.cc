@@ -11,7 +11,7 @@
 #include "crmd/admin/cli/config/masking_filter.h"
 #include "crmd/admin/machines/foreground.h"
 #include "crmd/admin/services/edit_review.h"
-#include "crmd/admin/services/file/omitted_settings.h"
+#include "crmd/admin/services/file/further_settings.h"
 #include "crmd/admin/services/file/services_file.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -182,8 +182,8 @@ Result<int> show_services_file(cli::Call& call) {
   if (!cib) return cib.error();
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
-  call.print(services::services_file_text(configuration) +
-             services::omitted_settings_text(call, configuration));
+  call.print(services::services_file_text(configuration,
+                                          services::find_further_settings(call, configuration)));
   return 0;
 }
 

@@ -5,6 +5,7 @@
 
 #include "crmd/admin/change/assignment.h"
 #include "crmd/admin/services/description.h"
+#include "crmd/admin/services/file/further_settings.h"
 #include "crmd/admin/services/file/renamed_entries.h"
 #include "crmd/admin/services/file/services_file.h"
 #include "crmd/admin/services/file/yaml_tree.h"
@@ -159,10 +160,10 @@ base::Result<NewNames> choose_new_names(xml::Element configuration, const Servic
 
 base::Result<void> compare_with_file(const cli::Call& call, const change::Invocation& invocation,
                                      ServiceChange& result) {
-  const auto about_file = [&](const base::Error& error) {
-    return base::Error{error.code, base::cat(invocation.change.file == "-" ? "standard input"
-                                                                           : invocation.change.file,
-                                             ": ", error.message)};
+  const std::string name =
+      invocation.change.file == "-" ? "standard input" : invocation.change.file;
+  const auto about_file = [name](const base::Error& error) {
+    return base::Error{error.code, base::cat(name, ": ", error.message)};
   };
   const auto file = parse_services_file(invocation.change.content.value_or(""));
   if (!file) return about_file(file.error());
@@ -191,6 +192,10 @@ base::Result<void> compare_with_file(const cli::Call& call, const change::Invoca
   result.begin_with([parsed = *file, new_names = *names](xml::Element draft) {
     const base::Result<void> renamed = rename_services(draft, new_names);
     return renamed ? write_properties(draft, parsed) : renamed;
+  });
+  result.end_with([further = file->further, about_file](xml::Element draft) -> base::Result<void> {
+    const base::Result<void> written = write_further_settings(draft, further);
+    return written ? written : about_file(written.error());
   });
   return {};
 }

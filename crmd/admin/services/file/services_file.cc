@@ -4,6 +4,7 @@
 
 #include "crmd/admin/change/assignment.h"
 #include "crmd/admin/change/cluster_parts.h"
+#include "crmd/admin/services/agent_text.h"
 #include "crmd/admin/services/description.h"
 #include "crmd/admin/services/file/yaml_tree.h"
 #include "crmd/admin/services/service_index.h"
@@ -12,6 +13,7 @@
 #include "lib/cli/json.h"
 #include "lib/model/properties.h"
 #include "lib/model/witness.h"
+#include "lib/xml/clean_text.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -54,11 +56,45 @@ base::Result<std::string> scalar_of(const YamlNode& node, const std::string& key
   return text;
 }
 
+bool takes_agent(const Word& word) {
+  return word.option.value_name.starts_with("AGENT");
+}
+
+/// An agent's name as the key, with a map of its parameters.
+base::Result<std::string> agent_of_map(const YamlNode& agent) {
+  if (agent.type != Type::kMap && agent.type != Type::kNull)
+    return error_at(agent.line, base::cat("'", agent.key,
+                                          "' needs an indented 'NAME: VALUE' for each parameter"));
+  change::Parameters parameters;
+  for (const YamlNode& each : agent.children) {
+    if (each.type != Type::kScalar)
+      return error_at(each.line,
+                      base::cat("'", each.key, "' needs one value; write \"\" for an empty one"));
+    if (xml::clean_text(each.text) != each.text)
+      return error_at(each.line,
+                      base::cat("the value of '", each.key, "' has a control character"));
+    parameters.emplace(each.key, each.text);
+  }
+  std::string text = agent_text(agent.key, parameters);
+  const auto read = parse_agent_text(text);
+  if (read && read->agent == agent.key && read->parameters == parameters) return text;
+  return error_at(agent.line,
+                  base::cat("'", agent.key, "' or one of its parameters has no valid name"));
+}
+
 base::Result<void> read_word(const YamlNode& node, const Word& word, Words& words) {
   const bool is_list = node.type == Type::kList;
   if (is_list && (word.form == Word::Form::kOne || word.form == Word::Form::kFlag))
     return error_at(node.line, base::cat("'", node.key, "' takes one value"));
   for (const YamlNode& each : is_list ? node.children : std::vector{node}) {
+    if (each.type == Type::kMap && takes_agent(word)) {
+      for (const YamlNode& agent : each.children) {
+        const auto text = agent_of_map(agent);
+        if (!text) return text.error();
+        words.add(word, *text);
+      }
+      continue;
+    }
     const auto text = scalar_of(each, node.key);
     if (!text) return text.error();
     const auto is_given = word.form == Word::Form::kFlag ? base::parse_bool(*text) : true;
@@ -76,6 +112,7 @@ base::Result<void> read_entries(const YamlNode& section, ServicesFile& file) {
   const std::vector<Word> words = all_words();
   facts::Names keys(words.size());
   std::ranges::transform(words, keys.begin(), [](const Word& word) { return word.option.name; });
+  keys.emplace_back(kSettingsKey);
   for (const YamlNode& service : section.children) {
     if (service.type != Type::kMap)
       return error_at(service.line,
@@ -83,6 +120,10 @@ base::Result<void> read_entries(const YamlNode& section, ServicesFile& file) {
                                 "' needs indented keys, such as 'address:' and 'unit:'"));
     file.services.push_back({service.line, service.key});
     for (const YamlNode& node : service.children) {
+      if (node.key == kSettingsKey) {
+        file.further.services.emplace(service.key, node);
+        continue;
+      }
       const auto key = std::ranges::find(keys, node.key);
       if (key == keys.end()) return unknown_key(node, keys);
       if (auto done = read_word(node, words[key - keys.begin()], file.services.back().words); !done)
@@ -128,13 +169,25 @@ std::string properties_text(xml::Element configuration) {
   return text.empty() ? "" : "properties:\n" + text;
 }
 
+/// A map is easier to read than quotes inside of quotes.
+YamlNode value_node(const Word& word, const std::string& value) {
+  const auto agent = takes_agent(word) ? parse_agent_text(value).value_or({}) : AgentText();
+  if (std::ranges::none_of(agent.parameters,
+                           [](const auto& pair) { return needs_quotes(pair.second); }))
+    return {.type = Type::kScalar, .text = word.form == Word::Form::kFlag ? "true" : value};
+  YamlNode parameters{.type = Type::kMap, .key = agent.agent};
+  for (const auto& [name, text] : agent.parameters)
+    parameters.children.push_back({.type = Type::kScalar, .key = name, .text = text});
+  return {.type = Type::kMap, .children = {parameters}};
+}
+
 std::string word_text(const Word& word, const std::vector<std::string>& values) {
   if (values.empty()) return "";
-  std::string text = base::cat("    ", yaml_scalar(std::string(word.option.name)), ":");
-  if (word.form == Word::Form::kFlag) return text + " true\n";
-  for (const std::string& value : values)
-    text += base::cat(values.size() == 1 ? " " : "\n      - ", yaml_scalar(value));
-  return text + "\n";
+  YamlNode list{.type = Type::kList};
+  for (const std::string& value : values) list.children.push_back(value_node(word, value));
+  YamlNode& node = values.size() == 1 ? list.children.front() : list;
+  node.key = word.option.name;
+  return yaml_entry(node, 4);
 }
 
 cli::Json word_schema(const Word& word) {
@@ -146,6 +199,10 @@ cli::Json word_schema(const Word& word) {
   if (word.form == Word::Form::kOne) return schema;
   schema["type"] = cli::Json::array({"string", "array"});
   schema["items"]["type"] = cli::Json::array({"string", "integer"});
+  if (takes_agent(word)) {
+    schema["type"].push_back("object");
+    schema["items"]["type"].push_back("object");
+  }
   return schema;
 }
 
@@ -186,8 +243,15 @@ base::Result<ServicesFile> parse_services_file(const std::string& text) {
   ServicesFile file;
   for (const YamlNode& node : root->children) {
     if (node.key == "version") continue;
-    if (node.key != "services" && node.key != "properties")
-      return unknown_key(node, {"version", "properties", "services"});
+    if (std::ranges::count(kFileSections, node.key, &FileSection::key) > 0) {
+      file.further.sections.push_back(node);
+      continue;
+    }
+    if (node.key != "services" && node.key != "properties") {
+      facts::Names known = {"version", "properties", "services"};
+      for (const FileSection& section : kFileSections) known.emplace_back(section.key);
+      return unknown_key(node, known);
+    }
     const auto done =
         node.key == "services" ? read_entries(node, file) : read_properties(node, file);
     if (!done) return done.error();
@@ -199,7 +263,7 @@ base::Result<ServicesFile> parse_services_file(const std::string& text) {
   return file;
 }
 
-std::string services_file_text(xml::Element configuration) {
+std::string services_file_text(xml::Element configuration, const FurtherSettings& further) {
   std::string entries;
   std::vector<std::string> omitted;
   const ServiceIndex index(configuration);
@@ -212,6 +276,8 @@ std::string services_file_text(xml::Element configuration) {
     }
     entries += base::cat("  ", yaml_scalar(service.name), ":\n");
     for (const Word& word : all_words()) entries += word_text(word, description.words.values(word));
+    if (const auto own = further.services.find(service.name); own != further.services.end())
+      entries += yaml_entry(own->second, 4);
     for (const Member& member : service.members) {
       if (!description.described.contains(member.id) && !member.is(model::AgentRole::kMirrorState))
         omitted.push_back(member.id);
@@ -219,6 +285,9 @@ std::string services_file_text(xml::Element configuration) {
   }
   std::string text = base::cat("version: ", kFileVersion, "\n", properties_text(configuration),
                                entries.empty() ? "services: {}\n" : "services:\n", entries);
+  for (const YamlNode& section : further.sections) text += yaml_entry(section, 0);
+  omitted.insert(omitted.end(), further.omitted_constraints.begin(),
+                 further.omitted_constraints.end());
   for (const std::string& id : omitted)
     text += base::cat("# This file cannot express ", yaml_scalar(id), ", and leaves it alone.\n");
   return text;
@@ -227,6 +296,8 @@ std::string services_file_text(xml::Element configuration) {
 std::string services_file_schema() {
   cli::Json keys;
   for (const Word& word : all_words()) keys[std::string(word.option.name)] = word_schema(word);
+  keys[std::string(kSettingsKey)] = {
+      {"description", "Further settings of the service and its members"}, {"type", "object"}};
   const cli::Json scalar = cli::Json::array({"string", "number", "boolean"});
   cli::Json properties;
   properties["check-ignore"]["type"] = scalar;
@@ -241,6 +312,9 @@ std::string services_file_schema() {
   schema.update(closed_object(
       {{"version", {{"const", kFileVersion}}},
        {"properties", closed_object(properties)},
+       {"constraints", {{"type", "array"}, {"items", {{"type", "string"}}}}},
+       {"resource-defaults", {{"type", "object"}}},
+       {"operation-defaults", {{"type", "object"}}},
        {"services", {{"type", "object"}, {"additionalProperties", closed_object(keys)}}}}));
   return cli::json_text(schema);
 }

@@ -250,4 +250,25 @@ std::string yaml_scalar(const std::string& text) {
   return emitter.c_str();
 }
 
+std::string yaml_entry(const YamlNode& node, std::size_t indentation) {
+  using Type = YamlNode::Type;
+  const std::string head = base::cat(std::string(indentation, ' '), yaml_scalar(node.key), ":");
+  if (node.type == Type::kNull) return head + " null\n";
+  if (node.type == Type::kScalar) return base::cat(head, " ", yaml_scalar(node.text), "\n");
+  if (node.children.empty()) return head + (node.type == Type::kMap ? " {}\n" : " []\n");
+  std::string text = head + "\n";
+  for (const YamlNode& child : node.children) {
+    if (node.type == Type::kMap) {
+      text += yaml_entry(child, indentation + 2);
+    } else if (child.type == Type::kScalar) {
+      text += base::cat(std::string(indentation + 2, ' '), "- ", yaml_scalar(child.text), "\n");
+    } else {
+      const std::size_t begin = text.size();
+      for (const YamlNode& entry : child.children) text += yaml_entry(entry, indentation + 4);
+      text[begin + indentation + 2] = '-';
+    }
+  }
+  return text;
+}
+
 }  // namespace systole::crmd::services

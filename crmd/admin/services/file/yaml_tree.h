@@ -33,4 +33,7 @@ base::Error error_at(int line, std::string_view message);
 /// `text` as a scalar outside of brackets, in quotes where any reader of YAML needs them.
 std::string yaml_scalar(const std::string& text);
 
+/// The entry of a map with its key and all lines below it. Values of a list are scalars or maps.
+std::string yaml_entry(const YamlNode& node, std::size_t indentation);
+
 }  // namespace systole::crmd::services

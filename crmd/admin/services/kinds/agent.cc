@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/admin/services/agent_text.h"
 #include "crmd/admin/services/kind.h"
 #include "lib/base/strings.h"
 
@@ -11,29 +12,18 @@ namespace {
 constexpr Word kAgent{{"agent", 0, "AGENT[,NAME=VALUE]...", "Run a resource agent"}};
 
 base::Result<Wish> agent_wish(const std::string& text) {
-  const std::vector<std::string_view> parts = base::split(text, ",");
-  const std::string name(parts.empty() ? "" : parts.front());
+  const auto parsed = parse_agent_text(text);
+  if (!parsed) return parsed.error();
+  const std::string& name = parsed->agent;
   const bool is_short = name.find(':') == std::string::npos;
   const auto agent = ocf::parse_agent_name(is_short ? "ocf:heartbeat:" + name : name);
   if (!agent || agent->standard == "stonith") {
     return {base::Errc::kUsage,
             base::cat("'", name, "' is not a resource agent, such as ocf:heartbeat:apache")};
   }
-  Wish wish{agent->type, *agent, Rank::kOfAgent};
-  std::string* value = nullptr;
-  for (std::size_t i = 1; i < parts.size(); ++i) {
-    const std::size_t equals = parts[i].find('=');
-    if (equals != std::string_view::npos) {
-      value =
-          &(wish.parameters[std::string(parts[i].substr(0, equals))] = parts[i].substr(equals + 1));
-    } else if (value != nullptr) {
-      // The split has dropped repeated commas, which belong to the value here.
-      value->append(parts[i - 1].end(), parts[i].end());
-    } else {
-      return {base::Errc::kUsage,
-              base::cat("write the parameters of ", name, " as ", name, ",NAME=VALUE")};
-    }
-  }
+  Wish wish{agent->type, *agent, Rank::kOfAgent, parsed->parameters};
+  if (!parsed->embedded_names.empty())
+    wish.notes.emplace(kEmbeddedNames, base::join(parsed->embedded_names, " "));
   return wish;
 }
 
@@ -43,9 +33,7 @@ class AnyAgentKind final : public Kind {
   bool runs(const ocf::AgentName& /*agent*/) const override { return true; }
 
   void describe(const Service& /*service*/, const Member& member, Words& words) const override {
-    std::string text = ocf::to_string(member.agent);
-    for (const auto& [name, value] : member.parameters) text += base::cat(",", name, "=", value);
-    words.add(kAgent, text);
+    words.add(kAgent, agent_text(ocf::to_string(member.agent), member.parameters));
   }
 
   base::Result<void> plan(const std::string& /*service*/, const Words& words,

@@ -198,26 +198,56 @@ class ServicesFile(FileTest):
         self.save()
         self.assertNotIn("app-Dummy", self.change("apply services --prune"))
 
-    def omitted(self):
-        """The comments on single settings."""
-        lines = self.run_tool("systole config show --services").splitlines()
-        return [line.removeprefix("#   ") for line in lines if line.startswith("#   ")]
+    def printed(self):
+        """The file as another library reads it."""
+        return yaml.safe_load(self.run_tool("systole config show --services"))
 
-    def test_a_comment_names_each_omitted_setting(self):
-        """The defaults of `service add` and the state of operation get none, and secrets are masked."""
+    def test_new_services_get_every_setting(self):
+        """The defaults of `service add` and the state of operation are not in the file."""
         for line in ("stop app", "maintenance on web --force"):
             self.change(line)
-        self.assertEqual(self.omitted(), [])
-        for line in ("set web-Dummy start.timeout=7min", "set web migration-threshold=2", "unset app failure-policy"):
+        self.assertEqual(self.printed(), self.wanted)
+        for line in ("maintenance off web", "set web-Dummy start.timeout=7min monitor.interval=1m30s", "set web migration-threshold=2",
+                     "unset app failure-policy"):
             self.change(line)
+        rule = '<rule id="night" score="1"><date_expression id="late" operation="gt" start="2020-01-01"/></rule>'
+        for place, text in (
+                ("--scope constraints", '<rsc_location id="pin" rsc="web-Dummy" node="a" score="7"/>'),
+                ("--scope constraints", '<rsc_order id="chain"><resource_set id="set"><resource_ref id="web"/></resource_set></rsc_order>'),
+                ("--xpath //group[@id=\\'web\\']", f'<meta_attributes id="ruled">{rule}<nvpair id="high" name="priority" value="5"/></meta_attributes>')):
+            self.run_tool(f"cibadmin --create {place} --xml-text '{text}'")
+        self.run_tool("crm_attribute --type rsc_defaults --name resource-stickiness --update 7")
+        wanted, text = self.printed(), self.run_tool("systole config show --services")
+        self.assertEqual(wanted["services"]["app"]["settings"], {"service": {"meta failure-policy": None}})
+        self.assertEqual(wanted["services"]["web"]["settings"]["Dummy"]["op start 0"], {"timeout": "7min"})
+        self.assertEqual((len(wanted["constraints"]), wanted["resource-defaults"]), (2, {"meta resource-stickiness": 7}))
+        self.assertNotIn("#", text)
+        jsonschema.validate(wanted, json.loads(self.run_tool("systole config schema")))
+        self.assertIn("No changes", self.run_tool("systole plan -", 0, text))
+        for line in ("service remove app", "service remove web"):
+            self.change(line)
+        self.run_tool("cibadmin --delete --xpath //rsc_defaults")
+        (self.folder / "services").write_text(text)
+        self.change("apply services --force")
+        self.assertEqual(self.printed(), wanted)
+        self.assertEqual(self.values("op[@interval='90s']", "name") + self.values("nvpair[@id='high']"), ["monitor", "5"])
+
+    def test_a_secret_among_the_settings_is_masked_and_stays(self):
+        """A new service cannot get it."""
         self.run_tool("crm_resource --resource app-Dummy --meta --set-parameter password --parameter-value sesame")
-        for text in ('<rsc_location id="pin" rsc="web-Dummy" node="a" score="7"/>',
-                     '<rsc_order id="chain"><resource_set id="set"><resource_ref id="web"/></resource_set></rsc_order>'):
-            self.run_tool(f"cibadmin --create --scope constraints --xml-text '{text}'")
-        self.assertEqual(self.omitted(), ["web: meta migration-threshold: 2", "web-Dummy: op start 0s: timeout=7min",
-                                          "the constraint pin", "app: meta failure-policy is removed",
-                                          "app-Dummy: meta password: ****", "the constraint chain"])
-        self.assertIn("No changes", self.run_tool("systole plan -", 0, self.run_tool("systole config show --services")))
+        self.wanted = self.printed()
+        self.assertEqual(self.wanted["services"]["app"]["settings"], {"Dummy": {"meta password": "****"}})
+        self.save()
+        self.assertIn("No changes", self.run_tool("systole plan services"))
+        self.change("service remove app")
+        self.assert_rejected("apply services", "asterisks")
+
+    def test_the_settings_give_the_order_of_members(self):
+        """It takes precedence over the order of a list."""
+        self.wanted["services"]["web"].update(agent=["Dummy", "Delay"], settings={"order": ["Delay", "Dummy"]})
+        self.save()
+        self.change("apply services --force")
+        self.assertEqual(self.values("group[@id='web']/primitive", "type"), ["Delay", "Dummy"])
 
     def test_a_renamed_service_keeps_its_settings_and_runs_on(self):
         """Other services and the user's constraints follow the new name."""
@@ -228,13 +258,16 @@ class ServicesFile(FileTest):
         (self.folder / "services").write_text(printed.replace("  web:", "  shop:").replace("after: web", "after: shop"))
         self.assertRegex(self.run_tool("systole apply services --prune --yes"), r"(?s)web is renamed to shop.* 0 actions")
         self.assertEqual(self.values("constraints/*", "id"), ["shop-prefers", "app-after-shop", "cli-ban-shop-on-a"])
-        self.assertEqual(self.omitted(), ["shop: meta migration-threshold: 2", "web-Dummy: op start 0s: timeout=7min",
-                                          "the constraint cli-ban-shop-on-a"])
+        self.assertEqual(self.printed()["services"]["shop"]["settings"],
+                         {"service": {"meta migration-threshold": 2}, "Dummy": {"op start 0": {"timeout": "7min"}}})
         self.assertIn("No changes", self.run_tool("systole plan services --prune"))
 
     def test_values_get_the_checks_of_the_commands(self):
         """The error has the file and the line."""
         for text, error in (("services:\n  web: {agent: 'Dummy,faek=1'}", "services: line 3: web: ocf:heartbeat:Dummy has no"),
+                            ("services:\n  web: {agent: 'Dummy,fake=1 state=/s'}", "write a comma before the parameter state"),
+                            ("services:\n  web: {agent: Dummy, settings: {Dumy: {}}}", "line 3: web has no member 'Dumy'"),
+                            ("services:\n  web: {agent: Dummy, settings: {Dummy: {priority: 1}}}", "unknown setting 'priority'"),
                             ("services: {}\nproperties: {stonith-timeot: 1}", "did you mean stonith-timeout"),
                             ("services:\n  web: {agent: Dummy, after: app}", "loop")):
             (self.folder / "services").write_text(f"version: 1\n{text}\n")

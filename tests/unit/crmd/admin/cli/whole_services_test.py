@@ -7,6 +7,7 @@ The variable SYSTOLE names the program.
 import json
 import os
 import pathlib
+import re
 import unittest
 from unittest import mock
 
@@ -250,22 +251,25 @@ class MirrorInServicesFile(ServiceTest):
                   + location("db-mirror-nodes", "db-mirror", "-INFINITY", "#uname", "ne", "a", "b")
                   + location("db-needs-reachable", "db-mount", 10000, "db-needs", "eq", "reachable"))
 
-    def test_a_comment_names_the_mount_option(self):
-        """The parameters that follow from the mirror get none."""
+    def test_the_file_has_the_mount_option(self):
+        """The parameters that follow from the mirror are not in it."""
         lines = self.run_tool("systole config show --services").splitlines()
-        self.assertEqual([line for line in lines if ": parameter " in line], ["#   db-mount: parameter options: data=journal"])
+        self.assertEqual([line.strip() for line in lines if " parameter " in line], ["parameter options: data=journal"])
 
     def test_a_renamed_service_keeps_its_mirror(self):
         """Only the probe of the needed host restarts, because its attribute changes."""
         (self.folder / "new.yaml").write_text(self.run_tool("systole config show --services").replace("  db:", "  sql:"))
         self.assert_rejected("apply new.yaml", "to rename the service, add --prune")
+        self.assert_rejected("apply new.yaml --prune --yes", "the constraint names 'db")
+        text = (self.folder / "new.yaml").read_text()
+        (self.folder / "new.yaml").write_text(re.sub(r'="db(-mirror|-needs|)"', r'="sql\1"', text))
         self.assertNotRegex(self.change("apply new.yaml --prune"), r"(Stop|Restart|Demote|Move) db-(mount|drbd)")
         self.assertEqual(self.values("resources/*", "id"), ["power", "sql", "sql-mirror", "sql-needs"])
         self.assertEqual(self.values("constraints/*", "id"), ["sql-with-sql-mirror", "sql-mirror-nodes", "sql-needs-reachable"])
         self.assertEqual(self.values("nvpair[@name='attribute']") + self.values("expression[@value='reachable']", "attribute"),
                          ["sql-needs"] * 2)
         printed = self.run_tool("systole config show --services")
-        for text in ("  sql:\n    mirror: /dev/drbd0,/srv/db\n    needs: router\n", "options: data=journal", "resource: db\n"):
+        for text in ("  sql:\n    mirror: /dev/drbd0,/srv/db\n    needs: router\n", "options: data=journal"):
             self.assertIn(text, printed)
         self.assertIn("No changes", self.run_tool("systole plan new.yaml --prune"))
         self.assertIn("with the old name db", self.change("service remove sql --force"))

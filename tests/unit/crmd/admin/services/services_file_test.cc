@@ -162,6 +162,27 @@ TEST(ServicesFile, ForeignResourcesAreNamedAndStay) {
   EXPECT_THAT(cluster.apply(cat(kHead, "  lone: {unit: v}")), HasSubstr("is not a group"));
 }
 
+TEST(ServicesFile, AnAgentsParametersCanBeAMap) {
+  const Configured cluster;
+  const std::string file = cat(kHead, R"(  a:
+    agent:
+      - lsb:old
+      - ocf:heartbeat:slapd:
+          port: 389
+          suffix: dc=example,dc=test
+  b:
+    agent:
+      ocf:heartbeat:Dummy:
+        fake: "\"quoted\""
+)");
+  EXPECT_EQ(cluster.apply(file), "");
+  EXPECT_EQ(cluster.service("a").members.back().parameter("suffix"), "dc=example,dc=test");
+  EXPECT_EQ(cluster.service("b").members.back().parameter("fake"), "\"quoted\"");
+  EXPECT_EQ(cluster.printed(), file);
+  EXPECT_THAT(cluster.apply(cat(kHead, "  a: {agent: {Dummy: {'a,b': c}}}")),
+              HasSubstr("no valid name"));
+}
+
 TEST(ServicesFile, TwoServicesCanSwapAddressesButNotShareOne) {
   const Configured cluster;
   EXPECT_EQ(cluster.apply(cat(kHead, "  a: {address: 192.0.2.1}\n  b: {address: 192.0.2.2}")), "");
