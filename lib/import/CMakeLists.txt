@@ -28,5 +28,5 @@ systole_core_library(lib_import
     report.cc
     resources.cc
     words.cc
-  DEPS lib_base lib_xml
+  DEPS lib_base lib_model lib_xml
 )

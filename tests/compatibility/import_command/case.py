@@ -61,9 +61,11 @@ class ImportCase(unittest.TestCase):
         jsonschema.validate(report, SCHEMA)
         # Pacemaker demands a fence device for stateless resources too.
         fenced = ET.parse(self.cib)
-        ET.SubElement(fenced.find("configuration/resources"), "primitive", {"id": "any.power", "class": "stonith", "type": "fence_ipmilan"})
+        ET.SubElement(fenced.find("configuration/resources"), "primitive",
+                      {"id": "any.power", "class": "stonith", "type": "fence_ipmilan"})
         fenced.write(self.folder / "fenced.xml")
-        for program, env, cib in ((BUILD / "bin/crm_verify", OURS, self.cib), ("/usr/sbin/crm_verify", DEBIANS, self.folder / "fenced.xml")):
+        for program, env, cib in ((BUILD / "bin/crm_verify", OURS, self.cib),
+                                  ("/usr/sbin/crm_verify", DEBIANS, self.folder / "fenced.xml")):
             verified = run(program, "-V", "--xml-file", cib, env=env)
             self.assertEqual((verified.returncode, verified.stderr), (0, ""), program)
         for primitive in ET.parse(self.cib).iter("primitive"):

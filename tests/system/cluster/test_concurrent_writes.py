@@ -28,6 +28,7 @@ print(json.dumps([done.returncode, done.stderr]))
 
 
 def setting(name, value):
+    """The command that sets a meta attribute."""
     return f"crm_resource --resource job --meta -p {name} -v {value}"
 
 
@@ -40,9 +41,11 @@ class ConcurrentWrites(ClusterTest):
         self.node.run("sh", "-c", f"{setting('mine', 'first')}; {setting('theirs', 'before')}")
 
     def write(self, way, command):
+        """The exit status and the message of a write that changes `mine`."""
         return json.loads(self.node.run("python3", "-c", CALLER, way, '"first"', '"second"', command).stdout)
 
     def values(self):
+        """Those of `mine` and `theirs`."""
         return [self.node.run("crm_resource", "-r", "job", "--meta", "-g", name).stdout.strip() for name in ("mine", "theirs")]
 
     def test_both_changes_stay(self):

@@ -190,7 +190,8 @@ class ImportedPair(cluster.ClusterTest):
             node1.run("systole", "apply", "--yes", "--allow-interruption", f"/srv/new-{number}/cib.xml", check=False,
                       timeout=2 * cluster.SETTLE_SECONDS)
             labs.wait_until(self.holders, 2 * cluster.SETTLE_SECONDS, "a node has the address")
-            labs.wait_until(lambda: node1.run("systole", "status", check=False).returncode == 0, cluster.SETTLE_SECONDS, "healthy")
+            labs.wait_until(lambda: node1.run("systole", "status", check=False).returncode == 0, cluster.SETTLE_SECONDS,
+                            "the cluster is healthy")
             (lost,) = self.holders()
             lost.kill()
             labs.wait_until(self.holders, 2 * cluster.SETTLE_SECONDS, "the other node has the address")
@@ -198,4 +199,5 @@ class ImportedPair(cluster.ClusterTest):
             labs.wait_until(lambda: len(self.online(node2)) == 2, 2 * cluster.SETTLE_SECONDS, "the node has returned")
 
     def holders(self):
+        """The running nodes that have the address."""
         return [node for node in self.lab.nodes if node.is_on() and "10.99.0.100" in node.run("ip", "-oneline", "address").stdout]

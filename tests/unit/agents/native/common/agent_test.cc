@@ -49,7 +49,7 @@ TEST(NativeAgent, ReadsTypedValuesAndDefaults) {
 TEST(NativeAgent, StartNamesTheParameterAndStopRuns_InvalidValue) {
   const std::vector<std::pair<std::string, std::string>> values = {
       {"name", ""},      {"port", "65536"}, {"port", "-1"},   {"port", "8o"},
-      {"quiet", "sure"}, {"wait", "0.5s"},  {"wait", "2min"}, {"wait", "99999999999999999999"},
+      {"quiet", "sure"}, {"wait", "1m30"},  {"wait", "2min"}, {"wait", "99999999999999999999"},
       {"mode", "a b"}};
   for (const auto& [name, value] : values) {
     Environment parameters = {{"name", "x"}};

@@ -207,14 +207,16 @@ class ServicesFile(FileTest):
         for line in ("stop app", "maintenance on web --force"):
             self.change(line)
         self.assertEqual(self.printed(), self.wanted)
-        for line in ("maintenance off web", "set web-Dummy start.timeout=7min monitor.interval=1m30s", "set web migration-threshold=2",
-                     "unset app failure-policy"):
+        for line in ("maintenance off web", "set web-Dummy start.timeout=7min monitor.interval=1m30s",
+                     "set web migration-threshold=2", "unset app failure-policy"):
             self.change(line)
         rule = '<rule id="night" score="1"><date_expression id="late" operation="gt" start="2020-01-01"/></rule>'
         for place, text in (
                 ("--scope constraints", '<rsc_location id="pin" rsc="web-Dummy" node="a" score="7"/>'),
-                ("--scope constraints", '<rsc_order id="chain"><resource_set id="set"><resource_ref id="web"/></resource_set></rsc_order>'),
-                ("--xpath //group[@id=\\'web\\']", f'<meta_attributes id="ruled">{rule}<nvpair id="high" name="priority" value="5"/></meta_attributes>')):
+                ("--scope constraints",
+                 '<rsc_order id="chain"><resource_set id="set"><resource_ref id="web"/></resource_set></rsc_order>'),
+                ("--xpath //group[@id=\\'web\\']",
+                 f'<meta_attributes id="ruled">{rule}<nvpair id="high" name="priority" value="5"/></meta_attributes>')):
             self.run_tool(f"cibadmin --create {place} --xml-text '{text}'")
         self.run_tool("crm_attribute --type rsc_defaults --name resource-stickiness --update 7")
         wanted, text = self.printed(), self.run_tool("systole config show --services")
