@@ -56,6 +56,12 @@ bool InterfaceAddress::is_secondary() const {
   return !address.is_ipv6() && (flags & IFA_F_SECONDARY) != 0;
 }
 
+bool competes_with(const InterfaceAddress& earlier, const InterfaceAddress& later) {
+  if (earlier.link != later.link || earlier.scope != later.scope) return false;
+  return !later.is_secondary() ||
+         (earlier.prefix_length == later.prefix_length && earlier.reaches(later.address));
+}
+
 bool is_link_local(const IpAddress& address) {
   return address.is_ipv6() && address.bytes()[0] == 0xfe && (address.bytes()[1] & 0xc0) == 0x80;
 }

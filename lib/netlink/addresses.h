@@ -34,6 +34,11 @@ struct InterfaceAddress {
   bool is_secondary() const;
 };
 
+/// Whether Linux would take the IPv4 address `earlier` as a source instead of `later`, if it lists
+/// them in this order. That holds within a network, and between networks for a gateway that is in
+/// neither.
+bool competes_with(const InterfaceAddress& earlier, const InterfaceAddress& later);
+
 /// Whether it is an IPv6 address in fe80::/10.
 bool is_link_local(const IpAddress& address);
 

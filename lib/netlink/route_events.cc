@@ -12,10 +12,28 @@
 namespace systole::netlink {
 namespace {
 
+/// A message about an address that was only renewed has a later time of change than of creation.
+bool is_new_address(const Reply& message) {
+  const auto times = message.attributes(sizeof(ifaddrmsg)).get<ifa_cacheinfo>(IFA_CACHEINFO);
+  return message.type == RTM_NEWADDR && times && times->cstamp == times->tstamp;
+}
+
+std::optional<RouteEvent> leader_of(const InterfaceAddress& added) {
+  base::Result<Socket> socket = Socket::open(Protocol::kRoute);
+  if (!socket) return std::nullopt;
+  for (const InterfaceAddress& each : list_addresses(*socket, AF_INET).value_or({})) {
+    if (!competes_with(each, added)) continue;
+    if (each.address == added.address) break;
+    return AddressFollowed{each.address};
+  }
+  return std::nullopt;
+}
+
 std::optional<RouteEvent> event_of(const Reply& message) {
   if (message.type == RTM_DELADDR || message.type == RTM_NEWADDR) {
     const std::optional<InterfaceAddress> address = parse_address(message);
     if (!address) return std::nullopt;
+    if (!address->address.is_ipv6() && is_new_address(message)) return leader_of(*address);
     if (message.type == RTM_NEWADDR && (address->flags & IFA_F_DADFAILED) == 0) return std::nullopt;
     return AddressRemoved{address->address, address->link};
   }

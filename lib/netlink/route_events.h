@@ -26,10 +26,16 @@ struct LinkRemoved {
   int link = 0;
 };
 
+/// A new IPv4 address was listed behind this one. Linux takes the earlier address as the source of
+/// outgoing connections.
+struct AddressFollowed {
+  IpAddress address;
+};
+
 /// The kernel dropped notifications. Any address or interface may have changed.
 struct Overrun {};
 
-using RouteEvent = std::variant<AddressRemoved, CarrierLost, LinkRemoved, Overrun>;
+using RouteEvent = std::variant<AddressRemoved, CarrierLost, LinkRemoved, AddressFollowed, Overrun>;
 
 /// A subscription to the loss of addresses and interfaces in the current network namespace.
 /// It needs no privileges. Open it before reading the current state, so that no change is missed.

@@ -276,6 +276,9 @@ void Watcher::on_route_event(const netlink::RouteEvent& event) {
   } else if (const auto* gone = std::get_if<netlink::LinkRemoved>(&event)) {
     report_all([&](const Watched& each) { return each.links.contains(gone->link); },
                "the link of its address was removed");
+  } else if (const auto* first = std::get_if<netlink::AddressFollowed>(&event)) {
+    report_all([&](const Watched& each) { return each.address == first->address; },
+               "its address precedes a new one");
   } else {
     report_all([](const Watched& each) { return each.address.has_value(); },
                "the kernel dropped network notifications");

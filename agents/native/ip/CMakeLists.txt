@@ -1,4 +1,4 @@
-# The witness's guard restores and announces addresses too.
+# The witness's guard, the tickler and the fencer talk to the neighbours too.
 systole_library(agents_native_ip_claims
   SOURCES announcers.cc claims.cc neighbours.cc packets.cc
   DEPS agents_native_network
@@ -15,6 +15,7 @@ systole_native_agent(agents_native_ip
     interface.cc
     main.cc
     ownership.cc
+    source_order.cc
   DEPS agents_native_ip_claims lib_witness
   STATIC_RUNTIME
 )

@@ -12,6 +12,7 @@
 #include "agents/native/ip/holdings.h"
 #include "agents/native/ip/interface.h"
 #include "agents/native/ip/neighbours.h"
+#include "agents/native/ip/source_order.h"
 #include "agents/native/network/service_address.h"
 #include "lib/base/log.h"
 #include "lib/model/carrier.h"
@@ -292,6 +293,14 @@ std::optional<Outcome> put_back(const Call& call, netlink::Socket& socket,
   return stays ? Outcome{} : last;
 }
 
+/// The address works in any position, so a failure does not fail the action. If the address was
+/// lost on the way, that causes another monitor, which puts it back.
+void try_to_yield(const Call& call, netlink::Socket& socket, const Holding& holding) {
+  const auto done =
+      yield_to_node(call, socket, holding.entry, [&] { return allowed_lifetime(call); });
+  if (!done) base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");
+}
+
 Outcome report_missing(const Call& call, netlink::Socket& socket, const Identity& identity,
                        const Holdings& holdings) {
   std::string reason = base::cat("Address ", identity.address.text(), " is not on ",
@@ -365,6 +374,7 @@ Outcome monitor(const Call& call) {
   try_to_adopt(call, *identity, *holdings);
   const Holding& holding = holdings->own.front();
   if (Outcome state = check_holding(call, holding); !state.ok()) return state;
+  if (may_put_back(call)) try_to_yield(call, *socket, holding);
   if (Outcome usable = check_link(call, holding.link); !usable.ok()) {
     return outlasts_carrier_loss(call, *socket, holding.link) ? Outcome{} : usable;
   }

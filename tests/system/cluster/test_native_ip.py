@@ -113,6 +113,23 @@ class NativeNetwork(unittest.TestCase):  # pylint: disable=too-many-public-metho
                 self.expect(7, "monitor", ip=address, CRM_meta_interval=interval)
             self.assertEqual(self.holders(address), [])
 
+    def test_a_monitor_moves_the_address_behind_the_nodes_own_and_keeps_its_routes(self):
+        hosted = {"ip": "203.0.113.50", "cidr_netmask": "32", "nic": "eth0", "instance": "hosted"}
+        self.expect(0, "start", ip=V4, iflabel="web")
+        self.expect(0, "start", **hosted)
+        self.shell(self.node, "echo 1 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip address del 192.0.2.1/24 dev eth0;"
+                              "ip address add 192.0.2.1/24 dev eth0; ip route add default via 10.0.0.1 dev eth0 onlink;"
+                              f"ip route add 198.51.100.0/24 via 192.0.2.2 src {V4}")
+        self.assertIn(f"src {V4} ", self.shell(self.node, "ip route get 192.0.2.2"))
+        for _ in range(2):
+            self.expect(0, "monitor", ip=V4, CRM_meta_interval="10000")
+            self.expect(0, "monitor", **hosted, CRM_meta_interval="10000")
+        for target, source in (("192.0.2.2", "192.0.2.1"), ("10.1.1.1", "192.0.2.1"), ("198.51.100.1", V4)):
+            self.assertIn(f"src {source} ", self.shell(self.node, f"ip route get {target}"))
+        self.assertIn("secondary eth0:web", self.shell(self.node, "ip address show eth0"))
+        self.expect(0, "stop", ip=V4)
+        self.assertEqual((self.holders(V4), self.holders("192.0.2.1")), ([], ["eth0"]))
+
     def test_enables_the_interface_only_if_it_may(self):
         self.shell(self.node, "ip link set eth0 down")
         self.assertIn("eth0 is down", self.expect(1, "start", ip=V4, nic="eth0", cidr_netmask="24", enable_interface="false"))
