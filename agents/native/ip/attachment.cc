@@ -119,7 +119,7 @@ Result<Attachment> attach_by_route(netlink::Socket& socket, const Identity& iden
   }
   return {base::Errc::kNotFound,
           base::cat("Parameter 'nic' is needed, because no interface is in the network of ",
-                    identity.address.text())};
+                    identity.address.text(), "; with --address, write ADDRESS/PREFIX/INTERFACE")};
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ struct Word {
 };
 
 // The words that belong to no kind of member, or that several kinds read.
-inline constexpr Word kAddress{{"address", 'a', "ADDRESS[/PREFIX]", "Add an IP address"}};
+inline constexpr Word kAddress{{"address", 'a', "IP[/PREFIX][/NIC]", "Add an IP address"}};
 inline constexpr Word kCheck{
     {"check", 0, "URL", "Recover the service when this http, https\nor tcp URL does not answer"}};
 inline constexpr Word kStateless{
