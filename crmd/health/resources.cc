@@ -96,6 +96,14 @@ Found find_unserved_director(const View&, const UnservedDirector& director) {
                  .severity = director.has_clients ? Health::kDown : Health::kDegraded};
 }
 
+Found find_address_conflict(const View&, const DisputedAddress& disputed) {
+  return Problem{.text = cat("Another machine uses the address ", disputed.address, " of ",
+                             disputed.resource, "; its MAC address is ", disputed.machine),
+                 .advice = "give that machine another address",
+                 .resource = disputed.resource,
+                 .node = disputed.node};
+}
+
 Found find_down_resource(const View& view, const Resource& resource) {
   if (shortfall_of(resource) != Shortfall::kDown) return {};
   return falls_short(resource, down_text(resource),

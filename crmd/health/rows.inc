@@ -108,6 +108,8 @@ PROBLEM("mirror-can-lose-writes", kError, kIfLasting, kOfSettings, Resource, fin
 // The resources
 PROBLEM("no-real-server", kWarning, kIfLasting, kOfAnyNode, UnservedDirector, find_unserved_director,
         "The director can serve no client.", "")
+PROBLEM("address-conflict", kError, kIfLasting, kOfAnyNode, DisputedAddress, find_address_conflict,
+        "Clients can reach the other machine instead of the service.", "")
 PROBLEM("resource-down", kWarning, kIfLasting, kOfTransitions, Resource, find_down_resource,
         "The resource does not do its work.", "systole explain names the cause.")
 PROBLEM("not-promoted", kWarning, kIfLasting, kOfTransitions, Resource, find_missing_promotion,

@@ -17,7 +17,8 @@ std::span<const Subject> subjects_of(const View& view) {
       witness != nullptr ? span(witness->uncovered) : span<const Uncovered>(), span(view.nodes),
       span(view.resources), span(view.failures), span(view.fail_counts), span(view.failed_fencings),
       span(view.lost_links), span(view.refusals), span(view.leftover_claims),
-      span(view.mirror_copies), span(view.unserved_directors), span(view.findings)));
+      span(view.mirror_copies), span(view.unserved_directors), span(view.disputed_addresses),
+      span(view.findings)));
 }
 
 template <typename Subject, Found (*kFunction)(const View&, const Subject&)>

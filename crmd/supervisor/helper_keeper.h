@@ -20,7 +20,8 @@ inline constexpr Helper kRecorder{"recorder", Child::kController, "this node rec
 inline constexpr Helper kObserver{"observer", Child::kExecutor,
                                   "the readiness of standbys is unknown"};
 inline constexpr Helper kTickler{"tickler", Child::kExecutor,
-                                 "waiting clients are not told of a failover"};
+                                 "waiting clients are not told of a failover, and nothing watches "
+                                 "the service addresses"};
 
 /// Keeps a helper running. It is not one of the core's children, because the cluster must not
 /// depend on it: it is never waited for or checked, and its failures never count against the node.

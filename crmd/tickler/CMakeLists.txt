@@ -1,6 +1,8 @@
 # The tickler: it tells the clients of a service address that their connections are lost.
+# It also corrects the source of UDP answers, and defends the addresses against other machines.
 systole_core_library(crmd_tickler_core
   SOURCES
+    core/conflicts.cc
     core/connection.cc
     core/lists.cc
     core/reset_schedule.cc
@@ -11,13 +13,18 @@ systole_core_library(crmd_tickler_core
 
 systole_library(crmd_tickler
   SOURCES
+    address_filter.cc
+    claim_tap.cc
+    conflict_watch.cc
     held_addresses.cc
     kernel_tables.cc
     sender.cc
     service_addresses.cc
     syn_watch.cc
     tickler.cc
-  DEPS crmd_tickler_core lib_cib lib_client lib_cluster lib_netlink_ipvs lib_netlink_tcp lib_process
+    udp_answers.cc
+    udp_rules.cc
+  DEPS agents_native_ip_claims crmd_tickler_core lib_cib lib_client lib_cluster lib_netlink_ipvs lib_netlink_tcp lib_process
 )
 
 systole_executable(crmd_tickler_main OUTPUT systole-tickler

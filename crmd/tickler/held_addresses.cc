@@ -105,7 +105,6 @@ void HeldAddresses::update() {
         (link != kLoopbackLink || configured_.on_loopback.contains(address)))
       held.emplace(Address(address.bytes()), link);
   }
-  if (held == held_) return;
   held_ = std::move(held);
   changed_();
 }

@@ -22,7 +22,7 @@ namespace systole::tickler {
 /// cost the controller something for each change, also during a failover.
 class HeldAddresses {
  public:
-  /// `loop` outlives this, and calls `changed` after all() has changed.
+  /// `loop` outlives this, and calls `changed` whenever the getters may have new results.
   HeldAddresses(daemon::EventLoop& loop, std::function<void()> changed)
       : loop_(loop), changed_(std::move(changed)) {}
 
@@ -32,6 +32,9 @@ class HeldAddresses {
 
   /// Each address with the index of its interface.
   const std::map<Address, int>& all() const { return held_; }
+  const ServiceAddresses& configured() const { return configured_; }
+  /// All usable addresses of this node, with the indexes of their interfaces.
+  const std::set<std::pair<netlink::IpAddress, int>>& present() const { return present_; }
 
  private:
   void read_events();
@@ -45,8 +48,7 @@ class HeldAddresses {
   std::optional<netlink::Socket> events_;
   daemon::Watch watch_;
   daemon::Timer refresh_;
-  std::set<std::pair<netlink::IpAddress, int>>
-      present_;  ///< all usable addresses, with their links
+  std::set<std::pair<netlink::IpAddress, int>> present_;
   ServiceAddresses configured_;
   std::string version_;  ///< of the configuration
   std::map<Address, int> held_;

@@ -45,6 +45,7 @@ base::Result<void> run() {
   group = *std::move(joined);
   if (auto started = tickler.start(*group); !started) return started;
   loop.run();
+  tickler.leave();
   return result;
 }
 

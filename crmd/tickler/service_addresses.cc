@@ -21,7 +21,8 @@ void collect_primitives(xml::Element parent, std::vector<xml::Element>& primitiv
 
 /// The values that the sets of a primitive, its template and its parent have for a parameter.
 std::vector<std::string_view> parameter_values(xml::Element configuration, xml::Element primitive,
-                                               std::string_view name) {
+                                               std::string_view name,
+                                               std::string_view kind = "instance_attributes") {
   const auto pattern = primitive.attribute("template");
   const xml::Element resources = configuration.first_child("resources");
   std::vector<std::string_view> found;
@@ -29,7 +30,7 @@ std::vector<std::string_view> parameter_values(xml::Element configuration, xml::
        {primitive, pattern ? resources.first_child("template", *pattern) : xml::Element(),
         primitive.parent()}) {
     if (!owner) continue;
-    for (const xml::Element set : cib::ranked_sets(configuration, owner, "instance_attributes")) {
+    for (const xml::Element set : cib::ranked_sets(configuration, owner, kind)) {
       cib::Values values;
       cib::collect_values(configuration, set, values);
       if (const auto value = values.find(name); value != values.end())
@@ -37,6 +38,21 @@ std::vector<std::string_view> parameter_values(xml::Element configuration, xml::
     }
   }
   return found;
+}
+
+bool has_value(const std::vector<std::string_view>& values, bool wanted) {
+  return std::ranges::any_of(
+      values, [&](std::string_view value) { return base::parse_bool(value) == wanted; });
+}
+
+bool tolerates_other_holders(xml::Element configuration, xml::Element primitive, bool is_ipv6) {
+  if (cib::has_instances(primitive)) return true;
+  // A stateless address skips the check at its start only because a hung node still answers.
+  if (!cib::traits_of(primitive).is_native ||
+      has_value(parameter_values(configuration, primitive, "stateless", "meta_attributes"), true))
+    return false;
+  return is_ipv6 ? has_value(parameter_values(configuration, primitive, "nodad"), true)
+                 : has_value(parameter_values(configuration, primitive, "run_arping"), false);
 }
 
 void collect_virtual_addresses(const std::vector<std::string_view>& values,
@@ -66,16 +82,16 @@ ServiceAddresses read_service_addresses(xml::Element configuration) {
       collect_virtual_addresses(values_of(traits.identity), exempt);
     if (!traits.is(model::AgentRole::kAddress)) continue;
     const bool is_exempt =
-        cib::has_instances(primitive) ||
-        std::ranges::any_of(values_of("lvs_support"), [](std::string_view value) {
-          return base::parse_bool(value).value_or(false);
-        });
+        cib::has_instances(primitive) || has_value(values_of("lvs_support"), true);
     const bool is_on_loopback = std::ranges::count(values_of("nic"), "lo") != 0;
     for (const std::string_view value : values_of(traits.identity)) {
       const auto address = netlink::IpAddress::parse(value.substr(0, value.find('/')));
       if (!address) continue;
       (is_exempt ? exempt : addresses.all).insert(*address);
       if (is_on_loopback) addresses.on_loopback.insert(*address);
+      addresses.every.insert(*address);
+      if (!is_on_loopback && !tolerates_other_holders(configuration, primitive, address->is_ipv6()))
+        addresses.defended.emplace(*address, primitive.id());
     }
   }
   for (const netlink::IpAddress& address : exempt) addresses.all.erase(address);

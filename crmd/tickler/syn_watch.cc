@@ -10,24 +10,20 @@
 #include <cerrno>
 #include <vector>
 
+#include "crmd/tickler/address_filter.h"
 #include "lib/process/file.h"
 
 namespace systole::tickler {
 namespace {
 
-/// The kernel limits the memory of a filter. With more addresses, every SYN passes.
-constexpr std::size_t kMostFilteredAddresses = 256;
 /// The smallest buffer holds fewer packets. The limit ends the reading during a flood.
 constexpr int kMostQueuedPackets = 16;
 constexpr std::uint32_t kTcpFlagsOffset = 13;
 constexpr std::uint32_t kIpv6HeaderSize = 40;
 
-constexpr sock_filter kPassPacket = {BPF_RET | BPF_K, 0, 0, 1};
-constexpr sock_filter kDropPacket = {BPF_RET | BPF_K, 0, 0, 0};
-
-/// The program compares only the last 32 bits of an address. A wrong match costs one sample.
-std::vector<sock_filter> syn_filter(bool is_ipv4, const std::vector<std::uint32_t>& endings) {
-  std::vector<sock_filter> code = {
+/// Loads the last 32 bits of a SYN's destination. A wrong match costs one sample.
+std::vector<sock_filter> syn_filter(bool is_ipv4) {
+  return {
       {BPF_LD | BPF_B | BPF_ABS, 0, 0, is_ipv4 ? 9U : 6U},  // the protocol
       {BPF_JMP | BPF_JEQ | BPF_K, 1, 0, IPPROTO_TCP},
       kDropPacket,
@@ -38,16 +34,6 @@ std::vector<sock_filter> syn_filter(bool is_ipv4, const std::vector<std::uint32_
       kDropPacket,
       {BPF_LD | BPF_W | BPF_ABS, 0, 0, is_ipv4 ? 16U : 36U},  // the destination
   };
-  if (endings.size() > kMostFilteredAddresses) {
-    code.push_back(kPassPacket);
-    return code;
-  }
-  for (const std::uint32_t ending : endings) {
-    code.push_back({BPF_JMP | BPF_JEQ | BPF_K, 0, 1, ending});
-    code.push_back(kPassPacket);
-  }
-  code.push_back(kDropPacket);
-  return code;
 }
 
 }  // namespace
@@ -60,13 +46,9 @@ base::Result<void> SynWatch::follow(const std::set<Address>& addresses) {
 }
 
 base::Result<void> SynWatch::follow_family(Tap& tap, const std::set<Address>& addresses) {
-  std::vector<std::uint32_t> endings;
-  for (const Address& address : addresses) {
-    if (address.is_ipv4() != tap.is_ipv4) continue;
-    std::uint32_t& ending = endings.emplace_back();
-    for (const std::uint8_t byte : address.bytes().last(4)) ending = ending << 8 | byte;
-  }
-  if (endings.empty()) {
+  std::vector<Address> wanted(addresses.begin(), addresses.end());
+  std::erase_if(wanted, [&](const Address& each) { return each.is_ipv4() != tap.is_ipv4; });
+  if (wanted.empty()) {
     tap.watch.cancel();
     tap.socket.reset();
     return {};
@@ -74,14 +56,12 @@ base::Result<void> SynWatch::follow_family(Tap& tap, const std::set<Address>& ad
   // With protocol 0, the socket receives nothing before it has its filter.
   if (!tap.socket)
     tap.socket = process::UniqueFd(socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  std::vector<sock_filter> code = syn_filter(tap.is_ipv4, endings);
-  const sock_fprog program{static_cast<unsigned short>(code.size()), code.data()};
   const int smallest = 0;
   sockaddr_ll all_links{};
   all_links.sll_family = AF_PACKET;
   all_links.sll_protocol = htons(tap.is_ipv4 ? ETHERTYPE_IP : ETHERTYPE_IPV6);
   const int fd = tap.socket.get();
-  if (!tap.socket || setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) != 0 ||
+  if (!tap.socket || !attach_address_filter(fd, syn_filter(tap.is_ipv4), wanted, 1) ||
       setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &smallest, sizeof smallest) != 0 ||
       bind(fd, reinterpret_cast<const sockaddr*>(&all_links), sizeof all_links) != 0)
     return process::system_error("watch for new connections", errno);

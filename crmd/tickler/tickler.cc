@@ -36,7 +36,9 @@ Tickler::Tickler(daemon::EventLoop& loop, base::NodeNumber own_node)
       own_node_(own_node),
       addresses_(loop, [this] { follow_addresses(); }),
       syn_watch_(loop, [this] { request_sample(); }),
-      sender_(loop) {}
+      sender_(loop),
+      udp_answers_(loop, [this](const std::string& message) { warn(message); }),
+      conflicts_(loop, [this](const std::string& message) { warn(message); }) {}
 
 base::Result<void> Tickler::start(cluster::Group& group) {
   group_ = &group;
@@ -71,8 +73,20 @@ void Tickler::on_message(const cluster::Member& sender, std::string_view bytes) 
 }
 
 void Tickler::follow_addresses() {
+  follow_connections();
+  const ServiceAddresses& configured = addresses_.configured();
+  UdpAnswers::Addresses held;
+  for (const auto& [address, link] : addresses_.present()) {
+    if (configured.every.contains(address)) held.insert(address);
+  }
+  udp_answers_.follow(configured.every, held);
+  conflicts_.follow(configured, addresses_.present());
+}
+
+void Tickler::follow_connections() {
   std::set<Address> held;
   for (const auto& [address, link] : addresses_.all()) held.insert(address);
+  if (held == held_) return;
   // The sockets outlast their address, so this gives the final list.
   if (!std::ranges::includes(held, held_)) sample();
   const Milliseconds now = process::time_since_boot();

@@ -4,19 +4,21 @@
 #include <string>
 #include <string_view>
 
+#include "crmd/tickler/conflict_watch.h"
 #include "crmd/tickler/core/lists.h"
 #include "crmd/tickler/core/sample_budget.h"
 #include "crmd/tickler/held_addresses.h"
 #include "crmd/tickler/sender.h"
 #include "crmd/tickler/syn_watch.h"
+#include "crmd/tickler/udp_answers.h"
 #include "lib/cluster/cluster.h"
 #include "lib/daemon/event_loop.h"
 
 namespace systole::tickler {
 
 /// The daemon. It reads the connections of the service addresses on this node, shares them with the
-/// other nodes, and resets those that an earlier holder of an address has lost. Nothing waits for
-/// it.
+/// other nodes, and resets those that an earlier holder of an address has lost. It also runs the
+/// other parts that follow these addresses. Nothing waits for it.
 class Tickler {
  public:
   /// `loop` outlives this.
@@ -26,9 +28,12 @@ class Tickler {
   base::Result<void> start(cluster::Group& group);
   void on_view(const cluster::View& view);
   void on_message(const cluster::Member& sender, std::string_view bytes);
+  /// Call it before a clean exit.
+  void leave() { udp_answers_.leave(); }
 
  private:
   void follow_addresses();
+  void follow_connections();
   void request_sample();
   void take_planned_sample();
   /// Returns false if the kernel has not answered.
@@ -46,6 +51,8 @@ class Tickler {
   HeldAddresses addresses_;
   SynWatch syn_watch_;
   Sender sender_;
+  UdpAnswers udp_answers_;
+  ConflictWatch conflicts_;
   Lists lists_;
   SampleBudget budget_;
   std::set<Address> held_;      ///< as the lists know them

@@ -57,6 +57,7 @@ Requires:       %{name}-cli = %{version}-%{release}
 Requires:       corosync >= 3.1
 Requires:       gnutls
 Requires:       iproute
+Requires:       nftables
 Requires(pre):  %{name}-common = %{version}-%{release}
 Requires(pre):  shadow-utils
 Recommends:     resource-agents

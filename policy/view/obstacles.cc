@@ -1,9 +1,11 @@
-// Services that run, but that a mirror, a director or the witness keeps from serving.
+// Services that run, but that a mirror, a director, the witness or another machine keeps from
+// serving.
 
 #include <algorithm>
 #include <set>
 
 #include "lib/base/strings.h"
+#include "lib/model/address_conflict.h"
 #include "lib/model/agent_traits.h"
 #include "lib/model/balancer_report.h"
 #include "lib/model/witness.h"
@@ -113,6 +115,20 @@ void mark_held_services(const Status& status, View& view) {
   obstruct(services, nodes, Obstacle::kHeld, view);
 }
 
+/// The service is only degraded, because its node wins clients back with each announcement.
+void mark_disputed_address(const std::string& node, const model::AddressConflict& conflict,
+                           View& view) {
+  const auto found = std::ranges::find_if(view.resources, [&](const Resource& each) {
+    return each.configured_id == conflict.resource && each.state == ResourceState::kRunning &&
+           std::ranges::count(each.nodes, node) > 0;
+  });
+  if (found == view.resources.end()) return;
+  view.disputed_addresses.push_back({conflict.resource, node, conflict.address, conflict.machine});
+  for (Resource* each = &*found; each != nullptr;
+       each = each->parent ? &view.resources[*each->parent] : nullptr)
+    each->health = std::max(each->health, Health::kDegraded);
+}
+
 }  // namespace
 
 void mark_obstacles(const Plan& plan, View& view) {
@@ -123,6 +139,11 @@ void mark_obstacles(const Plan& plan, View& view) {
     mark_users_of_director(plan, name, id, view);
   }
   mark_held_services(*plan.status, view);
+  for (const policy::Node& node : plan.status->nodes) {
+    for (const model::AddressConflict& conflict : model::parse_address_conflicts(
+             node.attributes.value_or(model::kAddressConflictsAttribute, "")))
+      mark_disputed_address(std::string(node.name), conflict, view);
+  }
 }
 
 }  // namespace systole::policy::view

@@ -46,8 +46,8 @@ std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes);
 /// Whether the file system on this copy completes no write.
 bool blocks_writes(const MirrorCopy& copy);
 
-/// Sets Resource::obstacle and View::unserved_directors. `view` has its nodes, resources and
-/// copies.
+/// Sets Resource::obstacle, View::unserved_directors and View::disputed_addresses. `view` has its
+/// nodes, resources and copies.
 void mark_obstacles(const Plan& plan, View& view);
 
 /// Sets View::services and Resource::service. `view` has its resources.

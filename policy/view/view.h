@@ -300,6 +300,14 @@ struct UnservedDirector {
   bool has_clients = false;  ///< false for a standby director
 };
 
+/// A running service address that another machine uses too.
+struct DisputedAddress {
+  std::string resource;  ///< the configured id
+  std::string node;
+  std::string address;
+  std::string machine;  ///< the other machine's MAC address
+};
+
 /// A reason why a failover would not work. See model::ReadinessFinding for most fields.
 struct Finding {
   enum class Kind : std::uint8_t {
@@ -390,6 +398,7 @@ struct View {
   std::vector<model::Wait> leftover_claims;  ///< that no refusal names
   std::vector<MirrorCopy> mirror_copies;     ///< by mirror, then in the order of the nodes
   std::vector<UnservedDirector> unserved_directors;
+  std::vector<DisputedAddress> disputed_addresses;
   std::vector<Finding> findings;  ///< without the accepted ones
   std::string accepted;           ///< the value of the property check-ignore
   /// Access control hides a part of the CIB. There are no planned actions then.

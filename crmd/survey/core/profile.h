@@ -79,8 +79,6 @@ struct Listener {
   /// Only for a standby's listener that is in the way: who has it, and the command that stops that.
   std::string holder{};
   std::string release{};
-  /// Only on the serving node: a UDP socket for all addresses that answers from the node's own.
-  bool answers_from_node = false;
 
   bool is_wildcard() const { return address == "0.0.0.0" || address == "::"; }
   bool covers(std::string_view other) const {

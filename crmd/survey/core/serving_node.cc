@@ -82,18 +82,11 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
   return finding;
 }
 
-/// DHCP, SNMP traps and syslog do not depend on the source of an answer.
-bool has_dropped_answers(const Listener& listener) {
-  return listener.answers_from_node && listener.port != "67/udp" && listener.port != "162/udp" &&
-         listener.port != "514/udp";
-}
-
 void judge_listeners(const Service& service, const Profile& profile,
                      const std::vector<Listener>& listeners, model::ReadinessFindings& findings) {
   const std::vector<std::string> addresses = service.names_of(Member::Kind::kAddress);
   const auto reaches_clients = [&](const Listener& listener) {
-    return !has_dropped_answers(listener) &&
-           std::ranges::any_of(addresses,
+    return std::ranges::any_of(addresses,
                                [&](const std::string& each) { return listener.covers(each); });
   };
   // A service without any listener may be a router, or use its address only as a source.
@@ -105,12 +98,7 @@ void judge_listeners(const Service& service, const Profile& profile,
       cat("Nothing of ", service.name, " listens at ", addresses.front(), "; its port ",
           listeners.front().port, " is bound to ", listeners.front().address),
       "", profile.node};
-  if (const auto udp = std::ranges::find_if(listeners, has_dropped_answers);
-      udp != listeners.end()) {
-    finding.text =
-        cat(service.name, " answers at its port ", udp->port, " from the address of ", profile.node,
-            " instead of ", addresses.front(), ", and most clients drop such answers");
-  } else if (const auto& bound = profile.needs.bound_addresses; !bound.empty()) {
+  if (const auto& bound = profile.needs.bound_addresses; !bound.empty()) {
     finding.repair = rebind_command(service, bound.begin()->first, bound.begin()->second);
   }
   if (finding.repair.empty()) {

@@ -14,7 +14,6 @@
 #include "crmd/survey/node/disk.h"
 #include "lib/base/strings.h"
 #include "lib/netlink/ip_address.h"
-#include "lib/process/pidfd.h"
 #include "lib/process/unique_fd.h"
 
 namespace systole::observer {
@@ -70,8 +69,7 @@ void sample_descriptors(pid_t pid, bool has_our_root, const std::string& member,
     const std::string target = read_link(link);
     if (target.starts_with(kSocket)) {
       const std::string number = target.substr(kSocket.size(), target.size() - kSocket.size() - 1);
-      sample.sockets.try_emplace(base::parse_integer<ino_t>(number).value_or(0), pid,
-                                 base::parse_integer<int>(name_of(link)).value_or(-1));
+      sample.sockets.insert(base::parse_integer<ino_t>(number).value_or(0));
     }
     // The mode of the link tells how the file was opened, without touching its file system.
     struct stat status {};
@@ -208,19 +206,6 @@ pid_t holder_of(ino_t socket) {
       return pid;
   }
   return 0;
-}
-
-bool ignores_destination(pid_t pid, int descriptor) {
-  const process::UniqueFd copy = process::duplicate_from(process::open_pidfd(pid), descriptor);
-  const auto option = [&](int level, int name) {
-    int value = 0;
-    socklen_t size = sizeof value;
-    return getsockopt(copy.get(), level, name, &value, &size) == 0 ? value : 0;
-  };
-  return option(SOL_SOCKET, SO_PROTOCOL) == IPPROTO_UDP && option(IPPROTO_IP, IP_PKTINFO) == 0 &&
-         option(IPPROTO_IP, IP_RECVORIGDSTADDR) == 0 &&
-         option(IPPROTO_IPV6, IPV6_RECVPKTINFO) == 0 &&
-         option(IPPROTO_IPV6, IPV6_RECVORIGDSTADDR) == 0;
 }
 
 bool can_bind(const std::string& address) {

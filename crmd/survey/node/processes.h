@@ -7,7 +7,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "crmd/survey/core/memory.h"
@@ -34,8 +33,7 @@ struct ProcessSample {
   Usage usage{};
   std::set<std::uint32_t> users{};
   std::set<std::uint32_t> groups{};
-  /// By inode: a process that has the socket, and its descriptor there.
-  std::map<ino_t, std::pair<pid_t, int>> sockets{};
+  std::set<ino_t> sockets{};
 };
 /// Of many workers with one program, it looks at only a few.
 void sample_processes(const std::vector<pid_t>& pids, const std::string& member,
@@ -47,9 +45,6 @@ std::map<ino_t, Listener> list_listeners();
 bool has_ephemeral_port(const Listener& listener);
 /// The process with the lowest id that has the socket; 0 for a socket of the kernel.
 pid_t holder_of(ino_t socket);
-/// Whether a UDP socket does not ask the kernel to which address each request was sent. If it
-/// listens at all addresses, it then answers from the node's own. False if that cannot be seen.
-bool ignores_destination(pid_t pid, int descriptor);
 /// Whether a program on this node could listen at the address.
 bool can_bind(const std::string& address);
 

@@ -299,13 +299,9 @@ class Profiler {
     std::vector<Listener> others;
     for (const auto& [socket, listener] : survey_.listeners()) {
       // Whoever listens at the service's address works for it, as systemd does for a socket unit.
-      if (const auto open = sample_.sockets.find(socket); open != sample_.sockets.end()) {
-        Listener examined = listener;
-        examined.answers_from_node = listener.is_wildcard() && listener.port.ends_with("/udp") &&
-                                     ignores_destination(open->second.first, open->second.second);
-        own.insert(std::move(examined));
-      } else if (listener.port.ends_with("/tcp") &&
-                 std::ranges::count(addresses, listener.address) > 0) {
+      if (sample_.sockets.contains(socket) ||
+          (listener.port.ends_with("/tcp") &&
+           std::ranges::count(addresses, listener.address) > 0)) {
         own.insert(listener);
       } else if (std::ranges::count(description_.published_ports, listener.port, &Listener::port) ==
                  0) {

@@ -14,8 +14,6 @@ BROKER = """import os, socket, time
 folder = "/mnt/broker@" + socket.gethostname()
 os.makedirs(folder, exist_ok=True)
 queue = open(folder + "/queue", "w")
-server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-server.bind(("", 1194))
 time.sleep(9999)
 """
 
@@ -91,14 +89,14 @@ def slow_removal(site: rack.Rack) -> None:
 
 
 def bound_to_the_node(site: rack.Rack) -> None:
-    """A UDP server answers from the node's address, and writes to a folder that is named after the node."""
+    """A server writes to a folder that is named after the node."""
     first = site.nodes[0]
     for node in site.nodes:
         node.root.file("/usr/local/bin/broker").write_text(BROKER)
         node.root.file("/etc/systemd/system/broker.service").write_text("[Service]\nExecStart=python3 /usr/local/bin/broker\n")
     members = f"--mount tmpfs,/mnt,tmpfs --address {ADDRESS} --unit broker --prefer node1"
     expect_exit(first, f"systole service add broker {members} {FORCED}", 0)
-    expect_exit(first, "systole check || true", 0, "data-outside:/mnt/broker@node1", "1194/udp from the address of node1")
+    expect_exit(first, "systole check || true", 0, "data-outside:/mnt/broker@node1")
     first.run(f"systole service remove broker {FORCED}")
 
 

@@ -139,6 +139,10 @@ std::map<std::string_view, Change> causes() {
        [](View& v) {
          v.unserved_directors = {{"web", "a", "tcp/80", true}};
        }},
+      {"address-conflict",
+       [](View& v) {
+         v.disputed_addresses = {{"web", "a", "192.0.2.100", "02:00:00:00:00:09"}};
+       }},
       {"resource-down", web(kDown, [](Resource& r) { r.state = ResourceState::kFailed; })},
       {"not-promoted", web(kDown,
                            [](Resource& r) {

@@ -207,14 +207,5 @@ TEST_F(StandbyComparison, FindsAServiceThatListensOnlyElsewhere) {
               IsEmpty());
 }
 
-TEST_F(StandbyComparison, FindsAUdpServerThatAnswersFromTheNodesAddress) {
-  Listener tunnel{.port = "1194/udp", .address = "0.0.0.0", .answers_from_node = true};
-  const auto found = judge_serving_node(service, profile, {}, {{"7505/tcp", "127.0.0.1"}, tunnel});
-  ASSERT_THAT(lines(found), ElementsAre(HasSubstr("not-listening:10.0.0.9")));
-  EXPECT_THAT(found[0].text, HasSubstr("1194/udp from the address of a instead of 10.0.0.9"));
-  tunnel.port = "514/udp";
-  EXPECT_THAT(judge_serving_node(service, profile, {}, {tunnel}), IsEmpty());
-}
-
 }  // namespace
 }  // namespace systole::observer

@@ -75,17 +75,6 @@ class ObservedNode : public testing::Test {
   Memory standby_memory;
 };
 
-TEST(ObservedSocket, IgnoresTheDestinationUntilItAsksForIt) {
-  const process::UniqueFd udp(socket(AF_INET, SOCK_DGRAM, 0));
-  const process::UniqueFd tcp(socket(AF_INET, SOCK_STREAM, 0));
-  EXPECT_TRUE(ignores_destination(getpid(), udp.get()));
-  EXPECT_FALSE(ignores_destination(getpid(), tcp.get()));
-  EXPECT_FALSE(ignores_destination(getpid(), -1));
-  const int on = 1;
-  ASSERT_EQ(setsockopt(udp.get(), IPPROTO_IP, IP_PKTINFO, &on, sizeof on), 0);
-  EXPECT_FALSE(ignores_destination(getpid(), udp.get()));
-}
-
 TEST_F(ObservedNode, FollowsACertificateThroughItsLink) {
   write("/opt/app/app.conf", "cert /opt/live/cert.pem\n");
   write("/opt/live/cert1.pem", "one");

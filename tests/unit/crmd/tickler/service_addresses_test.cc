@@ -67,6 +67,24 @@ TEST(ServiceAddresses, LeaveOutClonesAndDirectors) {
               IsEmpty());
 }
 
+TEST(ServiceAddresses, AreDefended_UnlessOtherHoldersAreExpected) {
+  std::string stateless = primitive("systole:ip", "ip=192.0.2.3;run_arping=false");
+  stateless.insert(stateless.rfind('<'),
+                   "<meta_attributes id='m'><nvpair id='n' name='stateless' value='true'/>"
+                   "</meta_attributes>");
+  const auto document = xml::Document::parse(
+      cat("<configuration><resources>", primitive("systole:ip", "ip=192.0.2.1;lvs_support=1"),
+          primitive("heartbeat:IPaddr2", "ip=192.0.2.2;run_arping=false"), stateless,
+          primitive("systole:ip", "ip=192.0.2.4;run_arping=false"),
+          primitive("systole:ip", "ip=2001:db8::5;nodad=true"), "<clone id='c'>",
+          primitive("systole:ip", "ip=192.0.2.6"), "</clone></resources></configuration>"));
+  const ServiceAddresses found = read_service_addresses(document->root());
+  std::vector<std::string> defended;
+  for (const auto& [address, resource] : found.defended) defended.push_back(address.text());
+  EXPECT_THAT(defended, ElementsAre("192.0.2.1", "192.0.2.2", "192.0.2.3"));
+  EXPECT_EQ(found.every.size(), 6U);
+}
+
 TEST(ServiceAddresses, AreOnTheLoopbackOnlyIfTheResourceSaysSo) {
   EXPECT_THAT(addresses_of(cat(primitive("heartbeat:IPaddr2", "ip=192.0.2.1;nic=lo"),
                                primitive("heartbeat:IPaddr2", "ip=192.0.2.2;nic=eth0")),

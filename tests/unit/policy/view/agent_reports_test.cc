@@ -76,6 +76,18 @@ TEST_F(AgentReports, AUnitThatRestartsIsDown_OnlyIfItsOwnNodeSaysSo) {
   EXPECT_THAT(text(), HasSubstr("ip is still starting on a"));
 }
 
+TEST_F(AgentReports, AConflictDegradesTheService_OnlyOnTheNodeThatRunsTheAddress) {
+  const std::string conflict =
+      nvpair("#systole-address-conflicts-1", "nonsense ip,192.0.2.1,02:00:00:00:00:09");
+  build("lvs", conflict, "");
+  EXPECT_EQ(kinds(), "address_conflict");
+  EXPECT_EQ(health("db"), Health::kDegraded);
+  EXPECT_EQ(health("other"), Health::kHealthy);
+  EXPECT_THAT(text(), HasSubstr("02:00:00:00:00:09"));
+  build("lvs", "", conflict);
+  EXPECT_EQ(kinds(), "");
+}
+
 TEST_F(AgentReports, AVerifyIsNoProblem) {
   mirror("primary free=40 verifying=3 differing-kib=0 verified=86400");
   EXPECT_EQ(kinds(), "");
