@@ -86,7 +86,7 @@ struct SbdChanged {
 struct StandingRead {
   Standing standing = Standing::kIdle;
 };
-/// While runs are held (split.h), this precedes each AgentFinished.
+/// While a held run (split.h) has no turn, this precedes each successful AgentFinished.
 struct ServiceNetworkRead {
   bool is_lost = false;
 };

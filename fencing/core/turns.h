@@ -20,7 +20,7 @@ inline constexpr std::string_view kTurnProperty = "two-node-fencing-delay";
 enum class Standing : std::uint8_t {
   kServing,    ///< it is the preferred_survivor()
   kIdle,       ///< it could take the services over
-  kNoNetwork,  ///< it has no carrier on the network of a service address
+  kNoNetwork,  ///< it has no carrier or no gateway on the network of a service address
   kDrained,    ///< it is in standby or shuts down
 };
 

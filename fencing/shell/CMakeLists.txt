@@ -12,6 +12,7 @@ systole_library(fencing_shell
     fence_test_codec.cc
     fence_test_service.cc
     fencer_daemon.cc
+    key_watch.cc
     lone_cluster.cc
     metadata.cc
     permission.cc
@@ -21,7 +22,7 @@ systole_library(fencing_shell
     service_network.cc
     stonith_service.cc
     guard_watch.cc
-  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink lib_text lib_corosync_conf lib_witness
+  DEPS agents_native_ip_claims fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink lib_text lib_corosync_conf lib_witness
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc

@@ -59,7 +59,7 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
       failed_(std::move(failed)),
       runner_(loop, {.agents = options_.agents_folder, .secrets = options_.secrets_folder},
               [this](RunId run, ActionResult result) {
-                read_service_network();
+                if (result.ok()) read_service_network();
                 feed(AgentFinished{.run = run, .result = std::move(result)});
               }),
       service_(
@@ -69,7 +69,9 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
       hangs_(options_.hang_limit, steady_now()),
       guard_(loop, state_,
              {.changed = [this] { publisher_->set_witness_report(guard_.report()); },
-              .reset = [this](const ResetNode& effect) { act(effect); }}) {
+              .reset = [this](const ResetNode& effect) { act(effect); }}),
+      keys_(loop, state_, {.agents = options_.agents_folder, .secrets = options_.secrets_folder},
+            [this](const std::string& reason) { act(ResetNode{reason}); }) {
   state_.self = {
       .number = cluster.local_node(), .name = cluster.local_name(), .protocol = options_.protocol};
 }
@@ -156,6 +158,7 @@ void FencerDaemon::feed(Event event) {
       .steady = steady_now(), .wall = wall_now(), .random = random_(), .event = std::move(event)};
   Effects effects = step(state_, input);
   for (Effect& effect : effects) apply(effect);
+  keys_.follow();
   if (publisher_) publisher_->update_soon();
 }
 
@@ -336,7 +339,11 @@ void FencerDaemon::configure(Configuration configuration) {
 
 void FencerDaemon::read_service_network() {
   const xml::Document* cib = watcher_ ? watcher_->cib() : nullptr;
-  if (state_.split.holds.empty() || cib == nullptr) return;
+  // Only the answer that chooses a turn needs this, and a silent gateway must not delay that turn.
+  const auto lacks_turn = [](const auto& each) {
+    return !each.second.due && each.second.schedule.turn.count() > 0;
+  };
+  if (cib == nullptr || std::ranges::none_of(state_.split.holds, lacks_turn)) return;
   feed(ServiceNetworkRead{lacks_service_network(read_service_addresses(cib->root()))});
 }
 

@@ -12,6 +12,7 @@
 #include "fencing/shell/fence_test_service.h"
 #include "fencing/shell/guard_watch.h"
 #include "fencing/shell/hang_detector.h"
+#include "fencing/shell/key_watch.h"
 #include "fencing/shell/publisher.h"
 #include "fencing/shell/stonith_service.h"
 #include "lib/client/cib_watcher.h"
@@ -98,6 +99,7 @@ class FencerDaemon {
   FenceTestService tests_;
   HangDetector hangs_;
   GuardWatch guard_;
+  KeyWatch keys_;
   std::unique_ptr<client::CibWatcher> watcher_;
   std::unique_ptr<Publisher> publisher_;
   std::unique_ptr<cluster::Group> group_;

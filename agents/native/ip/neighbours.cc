@@ -135,20 +135,32 @@ std::optional<netlink::MacAddress> Neighbours::read_claim(const std::set<netlink
   return std::nullopt;
 }
 
-base::Result<std::optional<netlink::MacAddress>> Neighbours::find_other_owner(
-    const netlink::Link& link, std::set<netlink::MacAddress> own, std::chrono::milliseconds wait) {
+base::Result<std::optional<netlink::MacAddress>> Neighbours::ask(
+    const netlink::Link& link, const Packet& question, const std::set<netlink::MacAddress>& own,
+    std::chrono::milliseconds wait) {
   std::optional<netlink::MacAddress> owner;
-  if (!link.mac || !link.uses_arp || !link.carrier) return owner;
-  const netlink::MacAddress sender = *link.mac;
-  own.insert(sender);
   if (const base::Result<void> bound = listen_on(link); !bound) return bound.error();
-  const std::vector<Packet> probe = {collision_probe({address_, sender})};
   const Clock::time_point began = Clock::now();
   for (int count = 1; count <= kCollisionProbes && !owner; ++count) {
-    if (const base::Result<void> sent = send_all(link, probe); !sent) return sent.error();
+    if (const base::Result<void> sent = send_all(link, {question}); !sent) return sent.error();
     owner = read_claim(own, began + wait * count / kCollisionProbes);
   }
   return owner;
+}
+
+base::Result<std::optional<netlink::MacAddress>> Neighbours::find_other_owner(
+    const netlink::Link& link, std::set<netlink::MacAddress> own, std::chrono::milliseconds wait) {
+  if (!link.mac || !link.uses_arp || !link.carrier) return std::optional<netlink::MacAddress>();
+  const netlink::MacAddress sender = *link.mac;
+  own.insert(sender);
+  return ask(link, collision_probe({address_, sender}), own, wait);
+}
+
+base::Result<bool> Neighbours::answers(const netlink::Link& link, const Station& asker,
+                                       std::chrono::milliseconds wait) {
+  const auto owner = ask(link, request_for(asker, address_), {asker.mac}, wait);
+  if (!owner) return owner.error();
+  return owner->has_value();
 }
 
 base::Result<void> Neighbours::repeat(const netlink::Link& link, const std::vector<Packet>& packets,

@@ -34,6 +34,10 @@ class Neighbours {
   base::Result<std::optional<netlink::MacAddress>> find_other_owner(
       const netlink::Link& link, std::set<netlink::MacAddress> own, std::chrono::milliseconds wait);
 
+  /// Whether another machine answers within `wait` when `asker` asks for the address on `link`.
+  base::Result<bool> answers(const netlink::Link& link, const Station& asker,
+                             std::chrono::milliseconds wait);
+
   /// Tells the neighbours that `link` has the address. The first announcement is sent before the
   /// function returns. No more are sent once the address has left the link.
   base::Result<void> announce(const netlink::Link& link, const AnnouncementPlan& plan);
@@ -42,6 +46,10 @@ class Neighbours {
   base::Result<void> open_socket();
   base::Result<void> listen_on(const netlink::Link& link);
   base::Result<void> send_all(const netlink::Link& link, const std::vector<Packet>& packets);
+  base::Result<std::optional<netlink::MacAddress>> ask(const netlink::Link& link,
+                                                       const Packet& question,
+                                                       const std::set<netlink::MacAddress>& own,
+                                                       std::chrono::milliseconds wait);
   std::optional<netlink::MacAddress> read_claim(const std::set<netlink::MacAddress>& own,
                                                 std::chrono::steady_clock::time_point deadline);
   base::Result<void> repeat(const netlink::Link& link, const std::vector<Packet>& packets,

@@ -88,6 +88,11 @@ Packet collision_probe(const Station& station) {
   return arp_packet(kArpRequest, {netlink::IpAddress(), station.mac}, station.address);
 }
 
+Packet request_for(const Station& station, const netlink::IpAddress& target) {
+  if (!target.is_ipv6()) return arp_packet(kArpRequest, station, target);
+  return solicitation(station.address.bytes(), target, joined({kSourceMacOption, station.mac}));
+}
+
 std::vector<Packet> announcement(const Station& station,
                                  std::span<const netlink::IpAddress> targets) {
   std::vector<Packet> packets;
@@ -97,11 +102,7 @@ std::vector<Packet> announcement(const Station& station,
     packets.push_back(arp_packet(kArpRequest, station, station.address));
     packets.push_back(arp_packet(kArpReply, station, station.address));
   }
-  for (const netlink::IpAddress& target : targets) {
-    packets.push_back(target.is_ipv6() ? solicitation(station.address.bytes(), target,
-                                                      joined({kSourceMacOption, station.mac}))
-                                       : arp_packet(kArpRequest, station, target));
-  }
+  for (const netlink::IpAddress& target : targets) packets.push_back(request_for(station, target));
   return packets;
 }
 

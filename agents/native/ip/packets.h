@@ -29,6 +29,9 @@ struct Station {
 /// Asks who has the address, without changing the cache of any neighbour.
 Packet collision_probe(const Station& station);
 
+/// An ordinary request for the MAC address of `target`.
+Packet request_for(const Station& station, const netlink::IpAddress& target);
+
 /// The packets of one announcement. IPv4 uses a request and a reply, because some devices accept
 /// only one of them. Each of `targets` also gets an ordinary request from the address.
 std::vector<Packet> announcement(const Station& station,

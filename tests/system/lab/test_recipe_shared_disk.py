@@ -52,8 +52,8 @@ class SharedDisk(RecipeTest):
         listing = self.lab.nodes[0].run(f"sg_turs {DISK} >/dev/null 2>&1; sg_persist --no-inquiry --in --read-keys {DISK}").stdout
         return {line.strip() for line in listing.splitlines() if line.strip().startswith("0x")}
 
-    def test_the_loser_of_a_split_cannot_write_until_it_has_rebooted(self):
-        """node2 has the file system and keeps running. node1 takes over with all acknowledged data."""
+    def test_the_loser_of_a_split_cannot_write_and_resets_itself(self):
+        """node2 has the file system. node1 takes over with all acknowledged data."""
         node1, node2 = self.lab.nodes
         self.boot_server().run("sh", "-ec", TARGET)
         self.run_block(*recipe.blocks("README.md")[0])
@@ -68,6 +68,8 @@ class SharedDisk(RecipeTest):
         self.addCleanup(writer.stop)
         self.wait(lambda: len(writer.acknowledged) > 5, "node2 writes")
 
+        # An agent that fails says nothing about the key, so node2 runs until the disk has been examined.
+        node2.run("mount --bind /bin/false /usr/sbin/fence_scsi")
         self.expect_fencing(node2, lambda: self.split("on"))
         self.wait_active("data", node1)
         writer.stop()
@@ -78,6 +80,8 @@ class SharedDisk(RecipeTest):
         self.assertIn("error writing", node2.run(write, check=False).stdout)
         self.assertIn("reservation conflict", node2.run("dmesg").stdout)
         node1.run("echo later >/data/later && sync /data/later")
+        node2.run("umount --lazy /usr/sbin/fence_scsi")
+        self.wait(lambda: b"sysrq: Resetting" in (node2.directory / "console.log").read_bytes(), "node2 resets itself")
 
         node2.kill()
         node2.start()

@@ -1,6 +1,7 @@
 #include "fencing/shell/standing.h"
 
 #include <gtest/gtest.h>
+#include <linux/rtnetlink.h>
 
 #include "fencing/shell/service_network.h"
 #include "lib/base/strings.h"
@@ -45,6 +46,26 @@ TEST(ServiceNetwork, IsLost_OnlyWithTheLinkOfAServiceAddress) {
   EXPECT_TRUE(lacks_service_network({{"192.0.2.100", ""}, {"198.51.100.9", ""}}, links, own));
   EXPECT_TRUE(lacks_service_network({{"192.0.2.100", "eth1"}}, links, own));
   EXPECT_TRUE(lacks_service_network({{"192.0.2.100", ""}}, links, {}));
+}
+
+TEST(ServiceNetwork, AsksOnlyTheDefaultGatewayOfAServicesLink) {
+  const auto ip = [](std::string_view text) {
+    return netlink::IpAddress::parse(text).value_or(netlink::IpAddress());
+  };
+  const std::vector<netlink::Link> links = {
+      {.index = 1, .name = "eth0", .kind = "", .mac = netlink::MacAddress{2}, .uses_arp = true}};
+  const std::vector<netlink::InterfaceAddress> own = {{ip("192.0.2.100"), 24, 1},
+                                                      {ip("192.0.2.11"), 24, 1}};
+  std::vector<netlink::Route> routes = {
+      {.destination = {}, .table = RT_TABLE_MAIN, .hops = {{1, ip("192.0.2.1")}}}};
+  const std::vector<Gateway> found = service_gateways({{"192.0.2.100", ""}}, links, own, routes);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].address.text(), "192.0.2.1");
+  EXPECT_EQ(found[0].asker.text(), "192.0.2.11");
+  EXPECT_TRUE(service_gateways({{"198.51.100.9", ""}}, links, own, routes).empty());
+  EXPECT_TRUE(service_gateways({{"192.0.2.1", ""}}, links, own, routes).empty());
+  routes[0].prefix_length = 8;
+  EXPECT_TRUE(service_gateways({{"192.0.2.100", ""}}, links, own, routes).empty());
 }
 
 }  // namespace
