@@ -15,12 +15,14 @@ OWN_V6 = "2001:db8::1"
 PORT = 7000
 # It listens on all addresses of both families, and does not ask where a request was sent.
 UDP_SERVER = f"""#!/usr/bin/python3
-import socket
+import contextlib, socket
 server = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
 server.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
 server.bind(("", {PORT}))
 while True:
-    server.sendto(*server.recvfrom(9000))
+    # The firewall refuses an answer that is sent before the table is back.
+    with contextlib.suppress(PermissionError):
+        server.sendto(*server.recvfrom(9000))
 """
 FIREWALL = f"""flush ruleset
 table inet firewall {{
@@ -111,6 +113,9 @@ class DebiansAgent(AddressTest):
     agent = "heartbeat:IPaddr2"
 
     def test_answers_and_a_silent_conflict(self):
+        # This agent makes an IPv6 address the node's source unless it has the parameter preferred_lft=0.
+        labs.wait_until(lambda: V6 in self.node.output("ip", "address", "show", "-tentative"), SECONDS, "the address is usable")
+        self.node.run("ip", "address", "change", f"{V6}/64", "dev", "eth0", "preferred_lft", "0")
         self.expect_answers()
         _, mac = self.plug_in_printer()
         labs.wait_until(lambda: f"{V4} of v4; its MAC address is {mac}" in self.conflicts()
@@ -142,6 +147,9 @@ class OwnAgent(AddressTest):
         self.node.run("systole service add hosted --address 203.0.113.50/32 --yes")
         self.addCleanup(self.node.run, "systole service remove hosted --yes --allow-interruption")
         self.assertIn("203.0.113.50/32", self.node.output("ip", "address", "show", "eth0"))
+        self.assertIn("address: 203.0.113.50/32/eth0", self.node.output("systole config show --services"))
+        # A file of release 0.6 names no interface, and must not remove it.
+        self.node.run("systole config show --services | sed 's|/32/eth0|/32|' >/srv/old.yaml && systole apply /srv/old.yaml --yes")
         self.assertIn("address: 203.0.113.50/32/eth0", self.node.output("systole config show --services"))
 
     def test_the_node_is_its_own_source_after_its_address_has_returned(self):
@@ -177,7 +185,8 @@ class DeadUplink(cluster.ClusterTest):
         self.load(cluster.configuration(address, places, [("two-node-fencing-delay", "8s"), ("stonith-action", "off")], 2))
         self.wait_where("address", ["node1"])
         self.settle()
-        labs.run("ip", "-n", self.lab.switch, "link", "set", "p1", "nomaster")
+        # The switch's kernel would answer for the gateway on a port outside of the bridge too.
+        labs.run("ip", "-n", self.lab.switch, "link", "set", "p1", "nomaster", "arp", "off")
         labs.wait_until(lambda: not (first.is_on() and second.is_on()), SECONDS, "a node is fenced")
         self.assertEqual([first.is_on(), second.is_on()], [False, True])
         self.wait_where("address", ["node2"])

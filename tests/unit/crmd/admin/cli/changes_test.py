@@ -138,16 +138,8 @@ class Settings(FileTest):
 class ServicesFile(FileTest):
     """`config show --services`, and `plan` and `apply` with its file."""
 
-    def test_an_address_keeps_its_interface(self):
-        """A file of release 0.6 names none, and must not remove it."""
-        self.change("service add edge --address 203.0.113.50/32/eth0 --address 2001:db8::7/eth1.5")
-        self.assertEqual(self.values("nvpair[@name='nic']"), ["eth0", "eth1.5"])
-        printed = self.run_tool("systole config show --services")
-        for text in ("203.0.113.50/32/eth0", "2001:db8::7/eth1.5"):
-            self.assertIn(text, printed)
-        (self.folder / "old.yaml").write_text(printed.replace("/eth0", ""))
-        self.change("apply old.yaml")
-        self.assertEqual(self.values("nvpair[@name='nic']"), ["eth0", "eth1.5"])
+    def test_an_address_takes_a_prefix_and_then_an_interface(self):
+        """Any other form is refused."""
         for wrong in ("192.0.2.7/", "192.0.2.7/24/", "192.0.2.7/2x", "192.0.2.7/eth0/24", "192.0.2.7/33/eth0", "'192.0.2.7/a b'"):
             self.assert_rejected(f"service add wrong --address {wrong}", "is not an address")
 
