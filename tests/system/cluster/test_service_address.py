@@ -149,7 +149,8 @@ class OwnAgent(AddressTest):
         self.assertIn("203.0.113.50/32", self.node.output("ip", "address", "show", "eth0"))
         self.assertIn("address: 203.0.113.50/32/eth0", self.node.output("systole config show --services"))
         # A file of release 0.6 names no interface, and must not remove it.
-        self.node.run("systole config show --services | sed 's|/32/eth0|/32|' >/srv/old.yaml && systole apply /srv/old.yaml --yes")
+        self.node.run("systole config show --services | sed 's|/32/eth0|/32|' >/srv/old.yaml")
+        self.node.run("systole apply /srv/old.yaml --yes")
         self.assertIn("address: 203.0.113.50/32/eth0", self.node.output("systole config show --services"))
 
     def test_the_node_is_its_own_source_after_its_address_has_returned(self):
@@ -181,7 +182,8 @@ class DeadUplink(cluster.ClusterTest):
             node.run("ip", "route", "add", "default", "via", f"{self.lab.subnet}.254")
         address = ('<primitive id="address" class="ocf" provider="systole" type="ip"><instance_attributes id="values">'
                    f'<nvpair id="ip" name="ip" value="{V4}"/></instance_attributes></primitive>')
-        places = "".join(f'<rsc_location id="{name}-place" rsc="{name}" node="node1" score="100"/>' for name in ("address", "fencing"))
+        places = "".join(f'<rsc_location id="{name}-place" rsc="{name}" node="node1" score="100"/>'
+                         for name in ("address", "fencing"))
         self.load(cluster.configuration(address, places, [("two-node-fencing-delay", "8s"), ("stonith-action", "off")], 2))
         self.wait_where("address", ["node1"])
         self.settle()
