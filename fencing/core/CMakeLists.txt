@@ -7,6 +7,7 @@ systole_core_library(fencing_core
     device.cc
     history.cc
     negotiation.cc
+    other_hosts.cc
     plan.cc
     registry.cc
     rejoin.cc

@@ -242,6 +242,7 @@ void begin_attempt(Context& context, Operation& operation) {
   ++operation.attempt;
   operation.executing = true;
   operation.queued = milliseconds(0);
+  note_unfencing(context, operation);
   // Each attempt has all of its time, whatever earlier ones have used.
   announce_timeout(context, operation, operation.requesters);
   if (owned_here(context.state, operation)) {

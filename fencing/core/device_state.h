@@ -44,6 +44,8 @@ struct DeviceWatch {
   std::map<RunId, Preflight>
       preflights;  ///< each of these runs exists, and is in the phase kDelayed
   bool is_recheck_armed = false;
+  /// By target and device: until when an unfencing without a result may still run; see unfencing.h.
+  std::map<std::pair<std::string, std::string>, SteadyTime> open_unfencings;
   std::pair<std::string, std::string> guest_found_off;  ///< the operation and the device
 };
 

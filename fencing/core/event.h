@@ -52,8 +52,9 @@ enum class WitnessUse : std::uint8_t {
 /// The configuration as far as fencing is concerned; the last one stays in force while the CIB
 /// cannot be read.
 struct Configuration {
-  bool read = true;             ///< false before the CIB was read for the first time
-  std::vector<Device> devices;  ///< those that may run on this node
+  bool read = true;                     ///< false before the CIB was read for the first time
+  std::vector<Device> devices;          ///< those that may run on this node
+  std::vector<Device> libvirt_hosts{};  ///< also those of other nodes; see other_hosts.h
   std::vector<Level> levels;
   NodeAttributes node_attributes;
   std::map<std::string, std::uint32_t> node_ids;  ///< Corosync's numbers by node name

@@ -5,6 +5,7 @@
 #include "fencing/core/attempts.h"
 #include "fencing/core/logins.h"
 #include "fencing/core/monitors.h"
+#include "fencing/core/other_hosts.h"
 #include "fencing/core/profile.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/requests.h"
@@ -26,11 +27,13 @@ void start_with_preflight(Context& context, const Operation& operation, RunOrder
   const bool may_give_way =
       (has_address(device) || profile.runs_guests) && has_fallback(state, operation);
   const bool may_resume = profile.runs_guests && operation.entry.action == Action::kReboot;
-  const Preflight preflight{.not_before = context.input.steady + order.delay,
-                            .needs_answer = can_ask && (may_give_way || may_resume),
-                            .has_fallback = may_give_way,
-                            .awaits_late_nodes = operation.order.lost_contact &&
-                                                 time_for_late_nodes(context) > milliseconds(0)};
+  const bool may_have_moved = !other_hosts(state, device, order.target).empty();
+  const Preflight preflight{
+      .not_before = context.input.steady + order.delay,
+      .needs_answer = can_ask && (may_give_way || may_resume || may_have_moved),
+      .has_fallback = may_give_way,
+      .awaits_late_nodes =
+          operation.order.lost_contact && time_for_late_nodes(context) > milliseconds(0)};
   if (!preflight.needs_answer && !preflight.awaits_late_nodes)
     return start_run(context, std::move(order));
   const Run& run = add_run(context, std::move(order));

@@ -9,6 +9,7 @@
 #include "fencing/core/power_on.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
+#include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog_race.h"
 #include "fencing/core/witness.h"
 #include "lib/base/strings.h"
@@ -305,6 +306,7 @@ void on_result(Context& context, NodeNumber sender, const ResultMessage& message
       operation->executor() != sender) {
     return;
   }
+  forget_unfencing(context.state, *operation);
   // The witness has cut no power, so a result that has crossed the rejoin need not count. It would
   // make the controllers shut a healthy node down.
   const bool is_overtaken = operation->step().device == kWitnessDevice &&

@@ -6,12 +6,14 @@
 #include "fencing/core/checks.h"
 #include "fencing/core/logins.h"
 #include "fencing/core/monitors.h"
+#include "fencing/core/other_hosts.h"
 #include "fencing/core/power_on.h"
 #include "fencing/core/preflight.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/scouts.h"
 #include "fencing/core/split.h"
 #include "fencing/core/trust.h"
+#include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog.h"
 #include "fencing/core/watchdog_race.h"
 #include "lib/base/strings.h"
@@ -187,6 +189,7 @@ void end_reboot(Context& context, const Run& run) {
 
 void deliver(Context& context, const Run& run, const ActionResult& result) {
   note_monitor(context, run, result);
+  if (result.ok() && repeat_after_unfencing(context, run)) return;
   if (const auto* attempt = std::get_if<RunForAttempt>(&run.purpose)) {
     context.emit(Multicast{ResultMessage{.operation = attempt->operation,
                                          .attempt = attempt->attempt,
@@ -201,6 +204,7 @@ void deliver(Context& context, const Run& run, const ActionResult& result) {
   } else if (const auto* status = std::get_if<RunForStatus>(&run.purpose)) {
     status_known(context, status->check, run.device, result);
   } else if (const auto* delay = std::get_if<RunForDelay>(&run.purpose)) {
+    if (consult_other_hosts(context, run, result)) return;
     if (run.action == Action::kStatus && reports_off(result)) {
       skip_delay(context, delay->delayed, result);
     } else {

@@ -42,6 +42,7 @@ struct RunForStatus {
 /// Asks whether the target of a delayed run is off already.
 struct RunForDelay {
   RunId delayed;
+  std::size_t other_hosts_asked = 0;  ///< including this run's; see other_hosts.h
 };
 /// Switches a node on after its fencing has been reported.
 struct RunForPowerOn {};

@@ -11,21 +11,6 @@
 namespace systole::fencing {
 namespace {
 
-/// A guest that migrates can have a level with one device for each host. All but one report it as
-/// off, and rightly so.
-bool is_one_of_several_hosts(const State& state, const Device& device, const std::string& target) {
-  const auto is_alike = [&](const std::string& id) {
-    const auto other = state.devices.find(id);
-    return other != state.devices.end() && other->second.device.agent == device.agent;
-  };
-  return profile_of(device).runs_guests &&
-         std::ranges::any_of(state.topology.levels_of(target, state.configuration.node_attributes),
-                             [&](const Level& level) {
-                               return std::ranges::count(level.devices, device.id) > 0 &&
-                                      std::ranges::count_if(level.devices, is_alike) > 1;
-                             });
-}
-
 void send_power(Context& context, PowerMessage::Kind kind, const Run& run) {
   const State& state = context.state;
   const auto known = state.watchdogs.incarnations.find(node_number(state, run.target));
@@ -65,6 +50,19 @@ std::string own_watchdog_fault(const State& state) {
 }
 
 }  // namespace
+
+bool is_one_of_several_hosts(const State& state, const Device& device, const std::string& target) {
+  const auto is_alike = [&](const std::string& id) {
+    const auto other = state.devices.find(id);
+    return other != state.devices.end() && other->second.device.agent == device.agent;
+  };
+  return profile_of(device).runs_guests &&
+         std::ranges::any_of(state.topology.levels_of(target, state.configuration.node_attributes),
+                             [&](const Level& level) {
+                               return std::ranges::count(level.devices, device.id) > 0 &&
+                                      std::ranges::count_if(level.devices, is_alike) > 1;
+                             });
+}
 
 bool can_be_compared(const State& state, const Device& device, const std::string& target) {
   return device.capabilities.known && switches_power(device) && reports_power(device) &&

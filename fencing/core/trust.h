@@ -13,6 +13,10 @@ namespace systole::fencing {
 /// proves nothing yet. The fencer therefore sends that answer to the group. If the target replies,
 /// it was running, and all fencers distrust the device for that target until it reports it as on.
 
+/// A guest that migrates can have a level with one device for each host. All but one report it as
+/// off, and rightly so.
+bool is_one_of_several_hosts(const State& state, const Device& device, const std::string& target);
+
 /// Whether the device must report `target` as on while that runs.
 bool can_be_compared(const State& state, const Device& device, const std::string& target);
 

@@ -1,6 +1,7 @@
 #include "fencing/core/turn_needs.h"
 
 #include <algorithm>
+#include <set>
 
 #include "fencing/core/profile.h"
 #include "fencing/core/watchdog.h"
@@ -71,12 +72,40 @@ Schedule needs_of(const std::vector<DeviceLevel>& levels) {
   return {.lead = ready + rejoining + 1s, .turn = switching > 0s ? switching * 3 / 2 + 2s : 0s};
 }
 
-}  // namespace
-
-Schedule turn_needs(const Configuration& configuration, const std::vector<Device>& devices) {
+Topology topology_of(const Configuration& configuration) {
   Topology topology;
   // The fencer ignores a malformed level too.
   for (const Level& level : configuration.levels) (void)topology.add(level).ok();
+  return topology;
+}
+
+const Device* first_that_cuts_off(const std::vector<DeviceLevel>& levels) {
+  for (const DeviceLevel& level : levels) {
+    for (const Device* device : level) {
+      if (cuts_off(*device)) return device;
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+bool fence_at_the_same_time(const Configuration& configuration,
+                            const std::vector<Device>& devices) {
+  const Topology topology = topology_of(configuration);
+  std::set<milliseconds> delays;
+  for (const auto& [target, id] : configuration.node_ids) {
+    const Device* device = first_that_cuts_off(devices_by_level(
+        topology.levels_of(target, configuration.node_attributes), devices, target));
+    if (device == nullptr || device->delay_max() > device->delay_for(target, 0)) return false;
+    delays.insert(device->delay_for(target, 0) +
+                  base::parse_duration(device->parameter("delay")).value_or(0ms));
+  }
+  return delays.size() == 1;
+}
+
+Schedule turn_needs(const Configuration& configuration, const std::vector<Device>& devices) {
+  const Topology topology = topology_of(configuration);
   Schedule needs;
   for (const auto& [target, id] : configuration.node_ids) {
     const Schedule own = needs_of(devices_by_level(

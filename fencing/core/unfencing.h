@@ -25,4 +25,14 @@ bool lags_behind(const State& state, const FenceOrder& order);
 std::optional<Device> device_for(const State& state, const LocalDevice& local,
                                  const FenceOrder& order);
 
+/// The agent of an unfencing runs on its target. If that node is lost, the agent goes on,
+/// and can give the disks back after a fencing has taken them. Every fencer therefore notes when an
+/// attempt to unfence begins, and forgets it when its executor reports the result.
+void note_unfencing(Context& context, const Operation& operation);
+void forget_unfencing(State& state, const Operation& operation);
+
+/// Call it for a run that has succeeded. If an unfencing with the same device may have outlasted
+/// it, this schedules the run again for the time after that unfencing's timeout, and returns true.
+bool repeat_after_unfencing(Context& context, const Run& run);
+
 }  // namespace systole::fencing

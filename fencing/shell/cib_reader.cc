@@ -5,16 +5,19 @@
 #include <utility>
 #include <vector>
 
+#include "fencing/core/other_hosts.h"
 #include "fencing/core/profile.h"
 #include "fencing/core/turn_needs.h"
 #include "fencing/shell/node_rule.h"
 #include "fencing/shell/standing.h"
+#include "lib/base/duration.h"
 #include "lib/base/pattern.h"
 #include "lib/base/score.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
 #include "lib/cib/witness_scope.h"
+#include "lib/xml/xpath.h"
 
 namespace systole::fencing {
 namespace {
@@ -52,6 +55,7 @@ class Reader {
   bool concerns(Element constraint, const std::vector<std::string>& ids) const;
   std::optional<Score> score_here(Element constraint) const;
   bool is_symmetric() const;
+  bool takes_turns_by_default() const;
 
   Element cib_;
   Element configuration_;
@@ -213,6 +217,7 @@ void Reader::read_device(Element primitive, const std::vector<std::string>& ids)
       device.profile.emplace(name, set->second);
   }
   if (allowed_here(names_of(primitive, ids))) result_.devices.push_back(device);
+  if (is_libvirt_host(device)) result_.libvirt_hosts.push_back(device);
   all_devices_.push_back(std::move(device));
 }
 
@@ -252,6 +257,21 @@ void Reader::read_levels() {
   }
 }
 
+/// Two nodes take turns unless somebody has set kTurnProperty, or something else decides their
+/// race.
+bool Reader::takes_turns_by_default() const {
+  if (result_.node_ids.size() != 2 || result_.witness != WitnessUse::kNone ||
+      cib::cluster_property(cib_, kTurnProperty) || !cib::property_is_true(cib_, "stonith-enabled"))
+    return false;
+  const auto priority_delay =
+      base::parse_duration(cib::property_text(cib_, "priority-fencing-delay"));
+  if (priority_delay.value_or(milliseconds(0)) > milliseconds(0)) {
+    const auto priorities = xml::xpath(cib_, "//meta_attributes/nvpair[@name='priority']");
+    if (priorities && !priorities->empty()) return false;
+  }
+  return fence_at_the_same_time(result_, all_devices_);
+}
+
 Configuration Reader::read() {
   if (!configuration_) return {};
   read_nodes();
@@ -263,6 +283,7 @@ Configuration Reader::read() {
                                                                       : WitnessUse::kChoosesWinner;
   }
   if (result_.node_ids.size() == 2) result_.needs = turn_needs(result_, all_devices_);
+  if (takes_turns_by_default()) result_.turn = kDefaultTurn;
   result_.watchdog_timeout =
       base::parse_watchdog_timeout(cib::property_text(cib_, "stonith-watchdog-timeout"));
   // One of a template says no type of its own.

@@ -67,6 +67,7 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
           [this](fence_test::Ask ask) { return tests_.request(std::move(ask)); }),
       tests_(loop, test_handlers()),
       hangs_(options_.hang_limit, steady_now()),
+      short_hangs_(std::min(options_.hang_limit, 2 * HangDetector::kPeriod), steady_now()),
       guard_(loop, state_,
              {.changed = [this] { publisher_->set_witness_report(guard_.report()); },
               .reset = [this](const ResetNode& effect) { act(effect); }}),
@@ -163,6 +164,20 @@ void FencerDaemon::feed(Event event) {
 }
 
 void FencerDaemon::on_client(Event event) {
+  // The person has spoken of the boot that they saw, and the target may have booted since.
+  if (const auto* confirmation = std::get_if<ConfirmRequested>(&event);
+      confirmation != nullptr && short_hangs_.has_hung(steady_now())) {
+    FenceReply reply{.token = confirmation->token, .entry = {}};
+    reply.entry.id = confirmation->id;
+    reply.entry.target = confirmation->target;
+    reply.entry.action = Action::kOff;
+    reply.entry.state = OperationState::kFailed;
+    reply.entry.result =
+        failure(ExecutionStatus::kError,
+                "the fencer has hung, so this confirmation may be outdated; if the "
+                "node is still off, repeat it in 10 seconds");
+    return service_.apply(reply);
+  }
   if (const auto* sbd = std::get_if<SbdChanged>(&event)) watch_sbd(sbd->follows);
   auto* const registered = std::get_if<DeviceRegistered>(&event);
   if (registered == nullptr) return feed(std::move(event));
@@ -199,7 +214,8 @@ void FencerDaemon::act(const ExecReply& effect) {
 /// The target may have booted during a hang, and this fencer reads of that only after the result.
 void FencerDaemon::act(const FenceNotice& effect) {
   FenceNotice notice = effect;
-  if (hangs_.has_hung(steady_now())) notice.entry.target_returned = true;
+  const HangDetector& hangs = effect.entry.delegate == kHumanDelegate ? short_hangs_ : hangs_;
+  if (hangs.has_hung(steady_now())) notice.entry.target_returned = true;
   service_.apply(notice);
 }
 
@@ -290,6 +306,7 @@ void FencerDaemon::plan_survey() {
 
 void FencerDaemon::watch_for_hangs() {
   hangs_.tick(steady_now());
+  short_hangs_.tick(steady_now());
   if (publisher_) guard_.wake();
   hang_tick_ = loop_.call_after(HangDetector::kPeriod, [this] { watch_for_hangs(); });
 }

@@ -98,6 +98,7 @@ class FencerDaemon {
   StonithService service_;
   FenceTestService tests_;
   HangDetector hangs_;
+  HangDetector short_hangs_;  ///< for confirmations, which the controllers accept at once
   GuardWatch guard_;
   KeyWatch keys_;
   std::unique_ptr<client::CibWatcher> watcher_;

@@ -12,7 +12,7 @@
 /// winner but never causes a duel, so rules are not evaluated.
 namespace systole::fencing {
 
-/// The length of a turn; zero if the nodes take no turns.
+/// The length of a turn that kTurnProperty sets, or zero.
 std::chrono::milliseconds read_turn(xml::Element cib);
 
 /// The cluster nodes, by their ids.

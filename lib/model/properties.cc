@@ -211,7 +211,8 @@ constexpr Property kProperties[] = {
      .default_value = "0",
      .summary = "Let two nodes that have lost contact take turns of this length to fence",
      .detail = "The node that can serve goes first. A power-off must fit into one turn. It "
-               "replaces pcmk_delay_base, pcmk_delay_max and priority-fencing-delay in a split"},
+               "replaces pcmk_delay_base, pcmk_delay_max and priority-fencing-delay in a split. "
+               "If it is not set and none of those decides, a turn lasts 15 s"},
     {.name = "fence-witness",
      .type = Type::kText,
      .summary = "The URLs of the witness that decides which of two nodes may go on alone",

@@ -48,6 +48,7 @@ systole_fuzzer(supervisor_request_fuzz SOURCES supervisor_request_fuzz.cc DEPS c
 systole_fuzzer(agent_output_fuzz SOURCES agent_output_fuzz.cc DEPS lib_ocf)
 systole_fuzzer(executor_record_fuzz SOURCES executor_record_fuzz.cc DEPS agents_executor_shell)
 systole_fuzzer(witness_fuzz SOURCES witness_fuzz.cc DEPS fencing_witness)
+systole_fuzzer(booth_fuzz SOURCES booth_fuzz.cc DEPS crmd_admin_cli_check_rules)
 systole_fuzzer(tickler_fuzz SOURCES tickler_fuzz.cc DEPS crmd_tickler_core)
 systole_fuzzer(mirror_fuzz SOURCES mirror_fuzz.cc DEPS agents_native_mirror_control)
 systole_fuzzer(fence_faults_fuzz SOURCES fence_faults_fuzz.cc DEPS fencing_core)

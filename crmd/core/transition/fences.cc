@@ -355,7 +355,8 @@ void on_fence_observed(const TransitionContext& state, const event::FenceObserve
   // A confirmation does not end a request that reaches the fencer after it, and that one may fail.
   if (!event.by_hand && is_being_fenced(state.coordination, event.target)) return;
   // The device may have hit an earlier boot. If the node is lost again, the DC fences it itself.
-  if (event.target_returned && !event.by_hand) return;
+  // A confirmation has this mark if a hung fencer has delivered it.
+  if (event.target_returned) return;
   // It may have been the boot before that was hit. A person's word is told at once.
   if (!event.by_hand && booted_lately(state, event.target)) return;
   const auto known = state.observations.fenced.find(event.target);

@@ -38,6 +38,9 @@ def promotable(inner):
     return f'<clone id="both">{pairs("meta_attributes", "both-meta", promotable="true")}{inner}</clone>'
 
 
+NO_TURNS = {"two-node-fencing-delay": "0"}
+
+
 def device(hosts="node1 node2", **more):
     """A fence device."""
     return primitive("power", "stonith:fence_netns", pcmk_host_list=hosts, **more)
@@ -72,8 +75,8 @@ BROKEN = (
     ("fencing-disabled", cib(fencing__enabled="false")),
     ("node-without-fencing", cib(fencing=device("node1"))),
     ("node-without-fencing", cib(fencing=device("node1"), more=LEVEL)),
-    ("fence-race", cib(fencing=device())),
-    ("fence-race", cib(fencing=device(pcmk_delay_base="9", pcmk_delay_max="5"))),
+    ("fence-race", cib(fencing=device(), **NO_TURNS)),
+    ("fence-race", cib(fencing=device(pcmk_delay_base="9", pcmk_delay_max="5"), **NO_TURNS)),
     ("fence-delay-short", cib(fencing=device(pcmk_delay_base="node1:2300ms"))),
     ("fence-timeout-short", cib(fencing=device(delay="70"))),
     ("fence-timeout-short", cib(fencing=device(delay="20", pcmk_reboot_timeout="10"))),

@@ -219,6 +219,11 @@ class WhatIfTwoNodes(WhatIfTest):
         self.form_with(dummy("service"), location("service", "node1", 100), device="pcmk_delay_base=node2:20s")
         self.assertEqual(self.split("node2"), {"service": "moves"})
 
+    def test_the_nodes_take_turns_without_any_delay(self):
+        """The node with the service wins, although nobody has configured that."""
+        self.form_with(dummy("service"), location("service", "node1", 100))
+        self.assertEqual(self.split("node1"), {})
+
     def test_the_priority_delay_protects_the_service(self):
         """The node with the service wins."""
         self.form_with(dummy("service", meta=[("priority", "10")]), location("service", "node1", 100),

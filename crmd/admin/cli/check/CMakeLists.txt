@@ -2,6 +2,7 @@
 systole_library(crmd_admin_cli_check_rules
   SOURCES
     attribute_rules.cc
+    booth.cc
     cluster_rules.cc
     corosync_rules.cc
     dependencies.cc

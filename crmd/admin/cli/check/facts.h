@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/admin/cli/check/booth.h"
 #include "crmd/admin/cli/check/standby.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/near_misses.h"
@@ -72,6 +73,7 @@ struct Facts {
   std::optional<corosync_conf::Settings> corosync;
   std::optional<facts::SbdSettings> sbd;
   bool reboots_after_panic = false;             ///< this node is known to have kernel.panic set
+  TicketWaits ticket_waits;                     ///< from this node's booth
   std::map<std::string, ocf::Metadata> agents;  ///< by ocf::to_string() of the name
   std::map<std::string, std::string> enabled_units;  ///< the unit by resource id
 

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 
 #include "crmd/admin/cli/check/ask_nodes.h"
@@ -14,6 +15,7 @@
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/process/child.h"
+#include "lib/process/file.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::check_command {
@@ -72,6 +74,17 @@ bool kernel_reboots_after_panic() {
   return seconds != 0;
 }
 
+TicketWaits booth_ticket_waits() {
+  TicketWaits waits;
+  std::error_code error;
+  for (std::filesystem::directory_iterator file("/etc/booth", error), end; !error && file != end;
+       file.increment(error)) {
+    if (file->path().extension() == ".conf")
+      waits.merge(read_ticket_waits(process::read_file(file->path()).value_or("")));
+  }
+  return waits;
+}
+
 base::Result<void> gather_fencing(const Source& source, xml::Element cib, Facts& facts,
                                   Gaps& gaps) {
   const auto corosync = source.corosync();
@@ -83,6 +96,7 @@ base::Result<void> gather_fencing(const Source& source, xml::Element cib, Facts&
   facts.sbd = sbd->value;
   add_fencing(cib, facts);
   facts.reboots_after_panic = source.is_local() && kernel_reboots_after_panic();
+  if (source.is_local()) facts.ticket_waits = booth_ticket_waits();
   if (!facts.corosync) gaps.push_back(cat("Corosync's settings: ", corosync->why_missing, "."));
   if (facts.fencing.fencers().empty() && facts.whole_cib) {
     gaps.emplace_back("The fencing of each node: the CIB has no nodes; give --corosync-conf FILE.");

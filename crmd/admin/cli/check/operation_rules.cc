@@ -160,6 +160,20 @@ Milliseconds needed_by_unit(const Facts& facts, std::string_view resource,
 constexpr std::string_view kTimeoutConsequence =
     "An operation that times out counts as failed, and a stop that fails gets the node fenced.";
 
+/// Whether the constraint names the resource, or a group, clone or tag that contains it.
+bool depends_on(const Facts& facts, policy::RscId id, const model::TicketConstraint& ticket) {
+  std::set<std::string_view> named = {ticket.resource};
+  for (const model::ResourceSet& set : ticket.sets)
+    named.insert(set.resources.begin(), set.resources.end());
+  for (const model::Tag& tag : facts.snapshot().tags) {
+    if (named.contains(tag.id)) named.insert(tag.references.begin(), tag.references.end());
+  }
+  for (std::optional<policy::RscId> each = id; each; each = facts.status.resource(*each).parent) {
+    if (named.contains(facts.status.resource(*each).base_id)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Findings find_missing_monitors(const Facts& facts) {
@@ -260,6 +274,36 @@ Findings find_timeouts_below_unit(const Facts& facts) {
          .consequence = std::string(kTimeoutConsequence),
          .fix = "Raise the timeouts, or lower those of the unit.",
          .commands = std::move(commands)});
+  }
+  return findings;
+}
+
+Findings find_short_ticket_waits(const Facts& facts) {
+  std::map<std::string_view, std::pair<Milliseconds, std::string_view>> slowest;
+  for (const model::Constraint& constraint : facts.snapshot().constraints) {
+    const auto* ticket = std::get_if<model::TicketConstraint>(&constraint);
+    if (ticket == nullptr || ticket->loss_policy == "fence") continue;
+    for (const policy::RscId id : facts.primitives) {
+      if (!depends_on(facts, id, *ticket)) continue;
+      const policy::Resource& resource = facts.status.resource(id);
+      const Operation stop{"stop", 0, false, policy::find_operation(resource, "stop", 0)};
+      auto& known = slowest[ticket->ticket];
+      known = std::max(known, {timeout_of(facts, id, stop), resource.base_id});
+    }
+  }
+  Findings findings;
+  for (const auto& [ticket, stop] : slowest) {
+    const auto wait = facts.ticket_waits.find(ticket);
+    if (wait == facts.ticket_waits.end() || wait->second > stop.first) continue;
+    findings.push_back(
+        {.subject = std::string(ticket),
+         .problem = cat("Another site takes the ticket ", ticket, " ", cib_duration(wait->second),
+                        " after it has expired, but the stop of ", stop.second, " may take ",
+                        cib_duration(stop.first), "."),
+         .consequence = "The service can run at both sites at once.",
+         .fix = "In booth's configuration on all sites and arbitrators, raise acquire-after above "
+                "the time to stop the service and to fence its node.",
+         .commands = {}});
   }
   return findings;
 }

@@ -194,9 +194,12 @@ TEST(WhatIfRaces, AreDecidedByDelays) {
     return Site{
         .nodes = 2, .quorum = "two_node: 1", .devices = device("power", "n1 n2", parameters)};
   };
-  EXPECT_THAT(with("").after(kSplit),
-              HasSubstr("stays / moves: n2 / stops: the nodes fence each other"));
-  EXPECT_THAT(with(nvpair("pcmk_delay_base", "5s")).after(kSplit), HasSubstr("fence each other"));
+  EXPECT_EQ(with("").after(kSplit), "stays") << "the nodes take turns by default";
+  for (Site race : {with(""), with(nvpair("pcmk_delay_base", "5s"))}) {
+    race.properties = nvpair("two-node-fencing-delay", "0");
+    EXPECT_THAT(race.after(kSplit),
+                HasSubstr("stays / moves: n2 / stops: the nodes fence each other"));
+  }
   EXPECT_EQ(with(nvpair("pcmk_delay_base", "n1:5s")).after(kSplit), "stays");
   EXPECT_EQ(with(nvpair("pcmk_delay_base", "n2:5s")).after(kSplit), "moves: n2");
   EXPECT_EQ(with(nvpair("pcmk_delay_max", "15s")).after(kSplit), "stays / moves: n2");

@@ -242,6 +242,45 @@ TEST(SuspendedGuest, StaysOff_AndResetsItselfIfSomebodyResumesIt) {
   }
 }
 
+/// Each node's guest has a libvirt host of its own. The host of n2 calls that guest off.
+ActionResult fence_guest_found_off(unsigned nodes, Action action, const AgentBehaviour& other_host,
+                                   const std::string& guest_of_n1 = "vm1") {
+  Device own = network_device("virsh");
+  own.parameters["plug"] = "vm2";
+  Device other = network_device("virsh", "n1");
+  other.id = "other";
+  other.parameters["ip"] = "198.51.100.8";
+  other.parameters["plug"] = guest_of_n1;
+  DeviceLab lab({own}, nodes);
+  for (unsigned node = 1; node <= nodes; ++node)
+    lab.cluster.state(node).configuration.libvirt_hosts = {own, other};
+  lab.answer = [&](const RunAgent& run) {
+    if (run.input.at("ip") == "198.51.100.7") return status_is_off(run);
+    EXPECT_EQ(run.action, Action::kStatus);
+    EXPECT_EQ(run.input.at("plug"), "vm2");
+    return other_host;
+  };
+  lab.split({nodes == 2 ? std::set{1U} : std::set{1U, 3U}, {2}});
+  lab.cluster.fence(1, "n2", action, {.lost_contact = true});
+  return lab.result_after(120s);
+}
+
+TEST(MigratedGuest, CountsAsOff_OnlyIfEveryKnownHostSaysSo) {
+  for (const unsigned nodes : {2U, 3U}) {
+    for (const Action action : {Action::kReboot, Action::kOff}) {
+      EXPECT_THAT(fence_guest_found_off(nodes, action, {}).reason,
+                  HasSubstr("it runs on the host 198.51.100.8"));
+      EXPECT_THAT(fence_guest_found_off(nodes, action, says("no route")).reason,
+                  HasSubstr("may have moved to the host 198.51.100.8"));
+      EXPECT_TRUE(fence_guest_found_off(nodes, action, says_off()).ok());
+    }
+  }
+}
+
+TEST(MigratedGuest, IsNotConfusedWithAnotherNodeOfTheSameName) {
+  EXPECT_TRUE(fence_guest_found_off(2, Action::kReboot, {}, "vm2").ok());
+}
+
 TEST(FencedBoot, IsLeftAlone_TheNodeHasBootedOrOnlyLostItsStorage) {
   for (const bool has_booted : {true, false}) {
     DeviceLab lab({network_device(has_booted ? "redfish" : "brocade")});

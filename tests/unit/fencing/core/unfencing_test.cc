@@ -135,6 +135,31 @@ TEST(Unfencing, IsKilled_WhenItsTargetIsToBeFenced) {
   EXPECT_THAT(cluster.operations_with_success, ElementsAre(cluster.replies[1].entry.id));
 }
 
+TEST(Unfencing, WithoutAResult_MakesTheFencingRepeatAfterItsTimeout) {
+  for (const bool has_ended : {false, true}) {
+    FakeCluster cluster(1);
+    for (unsigned node : {1U, 2U, 3U})
+      cluster.start(node, make_configuration(3, {fabric("n1 n2 n3")}));
+    cluster.run();
+    std::vector<milliseconds> offs;
+    cluster.behave = [&](unsigned, const RunAgent& run) {
+      if (run.action == Action::kOff) offs.push_back(cluster.now);
+      return AgentBehaviour{.duration = milliseconds(4000), .result = success()};
+    };
+    cluster.fence(1, "n3", Action::kOn);
+    while (cluster.working_on().empty()) ASSERT_TRUE(cluster.step_once());
+    const milliseconds unfencing_ends = cluster.now + FenceOrder().timeout;
+    if (has_ended) cluster.run();
+    cluster.partition({{1, 2}, {3}});
+    const Token fencing = cluster.fence(1, "n3", Action::kOff);
+    cluster.run();
+    ASSERT_THAT(offs, SizeIs(has_ended ? 1 : 2));
+    EXPECT_TRUE(has_ended || offs.back() > unfencing_ends);
+    EXPECT_EQ(cluster.replies.back().token, fencing);
+    EXPECT_TRUE(cluster.replies.back().entry.result.ok());
+  }
+}
+
 TEST(Unfencing, SwitchesOnThroughOthers_WhenTheTargetIsOff) {
   FakeCluster cluster(1);
   for (unsigned node : {1U, 2U}) cluster.start(node, fabric_and_power(3));

@@ -40,6 +40,35 @@ TEST(CibReader, PrefersTheNewerSpellingOfTheWatchdogTimeout) {
   EXPECT_EQ(configuration.watchdog_timeout.fixed, milliseconds(10000));
 }
 
+TEST(CibReader, GivesTwoNodesTurns_UnlessSomethingElseDecidesTheirRace) {
+  const auto turn = [](const std::string& parameter, const std::string& property = "") {
+    return read(base::cat("<crm_config><cluster_property_set id='s'>", property,
+                          "</cluster_property_set></crm_config>", kNodes,
+                          "<resources><primitive id='f' class='stonith' type='fence_x'>"
+                          "<instance_attributes id='i'>",
+                          parameter, "</instance_attributes></primitive></resources>"))
+        .turn.count();
+  };
+  EXPECT_EQ(turn(""), 15000);
+  EXPECT_EQ(turn("<nvpair name='pcmk_delay_base' value='5'/>"), 15000);
+  EXPECT_EQ(turn("", "<nvpair name='priority-fencing-delay' value='9'/>"), 15000)
+      << "no priorities";
+  EXPECT_EQ(turn("<nvpair name='pcmk_delay_base' value='n1:5'/>"), 0);
+  EXPECT_EQ(turn("<nvpair name='pcmk_delay_max' value='5'/>"), 0);
+  EXPECT_EQ(turn("<nvpair name='pcmk_host_list' value='n1'/>"), 0);
+  EXPECT_EQ(turn("", "<nvpair name='two-node-fencing-delay' value='0'/>"), 0);
+  EXPECT_EQ(turn("", "<nvpair name='stonith-enabled' value='false'/>"), 0);
+}
+
+TEST(CibReader, KnowsTheLibvirtHostsOfOtherNodes) {
+  const Configuration configuration = read(base::cat(
+      kNodes,
+      "<resources><primitive id='f' class='stonith' type='fence_virsh'/></resources>"
+      "<constraints><rsc_location id='l' rsc='f' node='n1' score='-INFINITY'/></constraints>"));
+  EXPECT_THAT(configuration.devices, IsEmpty());
+  EXPECT_THAT(configuration.libvirt_hosts, SizeIs(1));
+}
+
 TEST(CibReader, TakesPrimitivesOfClassStonith_WithTheirParameters) {
   const Configuration configuration = read(
       "<resources><primitive id='web' class='ocf' provider='x' type='y'/>"

@@ -294,6 +294,24 @@ TEST_F(FencerDaemonTest, KeepsHistory_AndAcceptsAPersonsWord) {
   EXPECT_FALSE(empty->root().first_child(client::fencer_wire::kCallData));
 }
 
+TEST_F(FencerDaemonTest, RefusesAPersonsWord_AfterAHang) {
+  stop_daemon();
+  hang_limit_ = milliseconds(0);
+  start_daemon();
+  auto connection = client::FencerConnection::open("tool");
+  ASSERT_TRUE(connection.ok());
+  const xml::Document input =
+      client::fence_input({.target = "n7", .action = "off", .timeout = std::chrono::seconds(0)});
+  const auto confirmed =
+      (*connection)
+          ->call({.op = "st_fence", .call = 0, .options = client::fencer_wire::kManualAck}, &input);
+  ASSERT_TRUE(confirmed.ok());
+  EXPECT_THAT(client::read_fencer_result(confirmed->root()).reason, HasSubstr("may be outdated"));
+  const auto history = (*connection)->call({.op = "st_fence_history"}, nullptr);
+  ASSERT_TRUE(history.ok());
+  EXPECT_TRUE(client::read_fence_history(history->root()).empty());
+}
+
 TEST_F(FencerDaemonTest, RefusesABadLevel_AndTellsEverybodyAboutGoodOnes) {
   auto connection = client::FencerConnection::open("tool");
   auto listener = ipc::Client::connect(ipc::endpoint::kFencer);

@@ -83,6 +83,22 @@ TEST_F(Fencing, ByAnotherClient_IsIgnored_WhenTheTargetReturnedBeforeItEnded) {
   EXPECT_EQ(expected_of_lost_node(), "down");
 }
 
+TEST_F(Fencing, ByHand_IsIgnored_WhenAHungFencerDeliversIt) {
+  group_.pass(std::chrono::minutes(5));
+  lose();
+  event::FenceObserved observed{.target = "node3",
+                                .action = "off",
+                                .succeeded = true,
+                                .origin = "node2",
+                                .by_hand = true,
+                                .target_returned = true};
+  group_.handle(1, observed);
+  EXPECT_EQ(expected_of_lost_node(), "member");
+  observed.target_returned = false;
+  group_.handle(1, observed);
+  EXPECT_EQ(expected_of_lost_node(), "down");
+}
+
 TEST_F(Fencing, OfAnEarlierBoot_StartsNothing_AndIsAskedForAgain) {
   lose();
   plan_recovery();

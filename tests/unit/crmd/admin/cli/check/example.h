@@ -71,6 +71,7 @@ struct Example {
       .parameters = {{.name = "port", .required = true}, {.name = "config_file"}},
       .actions = {{.name = "start", .timeout = 20s}}};
   std::map<std::string, std::string> enabled_units;
+  TicketWaits ticket_waits;
   std::vector<history::Event> events;
   std::optional<facts::SurvivedSilence> silence;
   bool whole_cib = true;
@@ -115,6 +116,7 @@ struct Example {
     facts.sbd = sbd;
     facts.agents = {{"ocf:test:web", agent}, {"stonith:fence_described", agent}};
     facts.enabled_units = enabled_units;
+    facts.ticket_waits = ticket_waits;
     facts.whole_cib = whole_cib;
     facts.silences.longest = silence;
     add_fencing(cib.root(), facts);

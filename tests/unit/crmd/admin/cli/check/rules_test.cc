@@ -41,11 +41,30 @@ TEST_F(Rules, NodeWithoutFencing_LevelsAndRemoteNodes) {
   EXPECT_EQ(found(), "node-without-fencing:far");
 }
 
+TEST_F(Rules, TicketWait_MustExceedTheStopTimeouts) {
+  resources = cat("<group id='site'>",
+                  primitive("web", "ocf:test:web", "port=80",
+                            cat(kMonitor, "<op id='%-s' name='stop' interval='0' timeout='90s'/>")),
+                  "</group>");
+  constraints = "<rsc_ticket id='t' rsc='site' ticket='web' loss-policy='stop'/>";
+  const auto with = [this](std::string_view booth_conf) {
+    ticket_waits = read_ticket_waits(booth_conf);
+    return found();
+  };
+  EXPECT_EQ(with("ticket = web\n  expire = 60\n"), "ticket-wait-short:web");
+  EXPECT_EQ(with("ticket=\"web\"\r\n acquire-after=90000ms # short\r\n"), "ticket-wait-short:web");
+  EXPECT_EQ(with("ticket = web\nacquire-after = 120\nticket = other\nacquire-after = 1"), "");
+  EXPECT_EQ(with("ticket = __defaults__\nacquire-after = 120\nticket = web"), "");
+  EXPECT_EQ(with(""), "");
+}
+
 TEST_F(Rules, FenceRace_UnlessADelayDecides) {
   const auto with = [this](std::string_view parameters) {
     devices = device("f", cat("pcmk_host_list=a,b ", parameters));
     return found();
   };
+  EXPECT_EQ(with(""), "") << "the nodes take turns by default";
+  properties = "two-node-fencing-delay=0";
   EXPECT_EQ(with(""), "fence-race");
   EXPECT_EQ(with("pcmk_delay_base=5"), "fence-race");
   EXPECT_EQ(with("pcmk_delay_base=9 pcmk_delay_max=5"), "fence-race");
@@ -56,7 +75,7 @@ TEST_F(Rules, FenceRace_UnlessADelayDecides) {
   EXPECT_EQ(with(""), "fence-delay-short");
   properties = "two-node-fencing-delay=5";
   EXPECT_EQ(with(""), "");
-  properties = "priority-fencing-delay=15";
+  properties = "two-node-fencing-delay=0 priority-fencing-delay=15";
   EXPECT_EQ(with(""), "fence-race");
   resources = primitive("web", "ocf:test:web", "port=80", kMonitor, "priority=1");
   EXPECT_EQ(with(""), "");
