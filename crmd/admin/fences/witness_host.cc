@@ -17,6 +17,19 @@ constexpr const char* kJobServerScript =
     R"sh(output=$(decode "$input" | "$@" 2>&1); code=$?; )sh"
     R"sh(printf "\036b2s= %s %s\n" "$(encode $code)" "$(encode "$output")"; done)sh";
 
+/// Debian's own etcd runs as "etcd" and lets anybody in, so that user must not have the witness's
+/// key and record.
+constexpr const char* kWitnessUser = "systole-witness";
+
+/// $1 is the instance, and $2 the user. systemd gives the data to the new user at the start.
+constexpr const char* kChangeUserScript = R"sh(set -e
+systemctl stop "$1.service"
+chgrp -R "$2" "/etc/$1"
+sed -i "s/^User=etcd$/User=$2/" "/etc/systemd/system/$1.service"
+systemctl daemon-reload
+systemctl start "$1.service"
+)sh";
+
 /// 0A is the state of a listening socket.
 constexpr const char* kFreePortScript = R"sh(port=2390
 while grep -qs ":$(printf %04X $port) [0:]* 0A" /proc/net/tcp /proc/net/tcp6 ||
@@ -54,7 +67,7 @@ std::string etcd_unit_text(const EtcdInstance& instance) {
                      "",
                      "[Service]",
                      "Type=notify",
-                     "User=etcd",
+                     base::cat("User=", kWitnessUser),
                      "StateDirectory=" + name,
                      "StateDirectoryMode=0700",
                      "WorkingDirectory=/var/lib/" + name,
@@ -69,6 +82,10 @@ std::string etcd_unit_text(const EtcdInstance& instance) {
                      "WantedBy=multi-user.target",
                      ""},
                     "\n");
+}
+
+machines::Job user_creation() {
+  return {{"systemd-sysusers", "-"}, base::cat("u ", kWitnessUser, " - \"Systole witness\"\n")};
 }
 
 base::Result<void> execute_in_order(machines::Machine& host,
@@ -116,9 +133,11 @@ std::string EtcdInstance::url() const {
 base::Result<void> install_etcd(machines::Machine& host, const EtcdInstance& instance) {
   const std::string folder = "/etc/" + instance_name(instance.id);
   const auto put = [&](const char* name, const std::string& content) {
-    return machines::Job{{"install", "-m640", "-getcd", "/dev/stdin", folder + name}, content};
+    return machines::Job{{"install", "-m640", "-g", kWitnessUser, "/dev/stdin", folder + name},
+                         content};
   };
-  return execute_in_order(host, {{{"install", "-m750", "-getcd", "-d", folder}},
+  return execute_in_order(host, {user_creation(),
+                                 {{"install", "-m750", "-g", kWitnessUser, "-d", folder}},
                                  put("/ca.crt", instance.tls.authority),
                                  put("/server.crt", instance.tls.certificate),
                                  put("/server.key", instance.tls.key),
@@ -127,6 +146,17 @@ base::Result<void> install_etcd(machines::Machine& host, const EtcdInstance& ins
                                  {{"systemctl", "enable", etcd_unit(instance.id)}},
                                  {{"sync", "--file-system", folder}},
                                  {{"systemctl", "start", etcd_unit(instance.id)}}});
+}
+
+base::Result<bool> shares_user_with_etcd(machines::Machine& host, const std::string& id) {
+  const auto unit = host.run({{"cat", unit_path_of(id)}});
+  if (!unit) return unit.error();
+  return unit->find("\nUser=etcd\n") != std::string::npos;
+}
+
+base::Result<void> give_own_user(machines::Machine& host, const std::string& id) {
+  return execute_in_order(
+      host, {user_creation(), {{"sh", "-s", instance_name(id), kWitnessUser}, kChangeUserScript}});
 }
 
 base::Result<void> remove_etcd(machines::Machine& host, const std::string& id) {

@@ -31,6 +31,10 @@ struct EtcdInstance {
 
 /// Installs the instance, starts it, and enables it at boot.
 base::Result<void> install_etcd(machines::Machine& host, const EtcdInstance& instance);
+/// Whether the instance runs as the user of Debian's etcd, as those of release 0.6 do.
+base::Result<bool> shares_user_with_etcd(machines::Machine& host, const std::string& id);
+/// Restarts the instance under the witness's own user. Its record and its certificates stay.
+base::Result<void> give_own_user(machines::Machine& host, const std::string& id);
 /// Stops the instance and deletes its files, as far as they exist.
 base::Result<void> remove_etcd(machines::Machine& host, const std::string& id);
 

@@ -53,6 +53,7 @@ class WitnessSetup {
     plan_.settings = plan_.nodes.front().settings;
     if (auto planned = needs_record() ? plan_record() : base::Result<void>(); !planned)
       return planned;
+    if (!needs_record() && !request_.host.empty()) inspect_user();
     answers_ = change::ask_witness_consent(root.first_child("configuration"), may_ask_);
     return {};
   }
@@ -62,6 +63,10 @@ class WitnessSetup {
     if (!plan) return plan.error();
     review(*plan);
     machines::Steps steps = needs_record() ? fences::witness_setup_steps(plan_) : machines::Steps();
+    if (shares_user_) {
+      steps.push_back(machines::passive_step(
+          [this] { return fences::give_own_user(*host_, plan_.settings.id); }));
+    }
     // While the property is set, working guards must stay even if the commit fails.
     if (!old_urls_.empty())
       steps = {machines::passive_step([this, steps] { return runner_.run(steps); })};
@@ -94,6 +99,21 @@ class WitnessSetup {
               current.error().message + (lacks_device_ ? kStoppedMirrorAdvice : "")};
     }
     return {};
+  }
+
+  /// The witness works, so a machine that refuses the login is no reason to fail.
+  void inspect_user() {
+    auto host = fences::connect_to_witness_host(cluster_.connector(), request_.host);
+    const auto shares =
+        host ? fences::shares_user_with_etcd(**host, plan_.settings.id) : host.error();
+    if (!shares) {
+      user_note_ = "Cannot check the user of the witness: " + shares.error().message;
+    } else if (*shares) {
+      host_ = *std::move(host);
+      shares_user_ = true;
+      user_note_ = base::cat("The witness on ", request_.host,
+                             " restarts under a user of its own, and keeps its record.");
+    }
   }
 
   base::Result<void> plan_record() {
@@ -172,8 +192,9 @@ class WitnessSetup {
   }
 
   void review(change::Preview& preview) const {
-    preview.has_work = needs_record();
+    preview.has_work = needs_record() || shares_user_;
     change::Warnings& warnings = preview.warnings;
+    if (!user_note_.empty()) warnings.push_back(user_note_);
     if (needs_record()) {
       describe_work(warnings);
     } else if (ends_soon(plan_.nodes.front().report, now())) {
@@ -202,6 +223,8 @@ class WitnessSetup {
   std::unique_ptr<machines::Machine> host_;
   fences::WitnessPlan plan_;
   bool lacks_device_ = false;
+  bool shares_user_ = false;  ///< the present witness runs as the user etcd
+  std::string user_note_;
 };
 
 }  // namespace

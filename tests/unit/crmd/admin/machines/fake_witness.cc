@@ -57,7 +57,10 @@ machines::JobResult fake_route(const Process& process) {
 }  // namespace
 
 Programs witness_programs() {
-  return {{"systole-guard", fake_guard}, {"install", fake_install}, {"ip", fake_route}};
+  return {{"systole-guard", fake_guard},
+          {"install", fake_install},
+          {"ip", fake_route},
+          {"systemd-sysusers", [](const Process&) { return printed(); }}};
 }
 
 model::WitnessReport guard_report(const World& world, const Host& host) {

@@ -73,6 +73,16 @@ class WitnessCommands : public FaultFixture {
   }
 };
 
+TEST_F(WitnessCommands, Add_GivesAnEarlierWitnessItsOwnUser_AndKeepsTheRecord) {
+  given(kAddWitness);
+  const std::string before = settings("node1");
+  EXPECT_FALSE(given(kAddWitness).says("a user of its own"));
+  const std::string id = witness::parse_settings(before)->id;
+  host("node3").put(cat("/etc/systemd/system/systole-witness-", id, ".service"), "\nUser=etcd\n");
+  EXPECT_TRUE(given(kAddWitness).says("a user of its own"));
+  EXPECT_EQ(settings("node1"), before);
+}
+
 TEST_F(WitnessCommands, AddReplaceAndRemove) {
   for (const char* line : {kAddWitness, kUseEtcd, kAddWitness, kRemoveWitness})
     expect_survives_faults(line, {.goal_of = witness_goal});
