@@ -13,8 +13,8 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "lib/base/accounts.h"
 #include "lib/base/strings.h"
-#include "lib/cib/read_only_account.h"
 #include "lib/ipc/credentials.h"
 #include "lib/process/file.h"
 #include "lib/process/unique_fd.h"
@@ -78,7 +78,7 @@ base::Result<Account> choose_account(const std::optional<std::string>& user) {
     return Account{ipc::user_name(geteuid()), geteuid(), getegid()};
   }
   const std::optional<gid_t> haclient = ipc::daemon_gid();
-  std::string name = user.value_or(std::string(cib::kDashboardAccount));
+  std::string name = user.value_or(base::kDashboardUser);
   const passwd* account = getpwnam(name.c_str());
   if (account == nullptr && !user) {
     std::fputs("systole dashboard: there is no user systole-dashboard; running as nobody\n",
@@ -89,6 +89,7 @@ base::Result<Account> choose_account(const std::optional<std::string>& user) {
   if (account == nullptr || account->pw_uid == 0) {
     return {base::Errc::kUsage, base::cat("there is no unprivileged user '", name, "'")};
   }
+  if (name == base::kDashboardUser) return Account{name, account->pw_uid, account->pw_gid};
   // Corosync looks only at the primary group.
   return Account{name, account->pw_uid, haclient.value_or(account->pw_gid)};
 }

@@ -28,8 +28,8 @@ struct Account {
   gid_t gid = 0;
 };
 
-/// For root, that is `user` with the group haclient. The default is systole-dashboard, or nobody
-/// where that account is missing. Other users stay who they are.
+/// For root, that is `user` with the group haclient. The default is systole-dashboard, which
+/// keeps its own group, or nobody where that account is missing. Other users stay who they are.
 base::Result<Account> choose_account(const std::optional<std::string>& user);
 
 /// Root becomes that account, with its group as the only one.

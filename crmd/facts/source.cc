@@ -13,6 +13,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/read_only_account.h"
 #include "lib/cib/storage_notices.h"
 #include "lib/cib_model/waits_reader.h"
 #include "lib/cli/local_time.h"
@@ -145,7 +146,7 @@ Result<model::Snapshot> Source::read_snapshot(xml::Element root, bool is_partial
   auto snapshot = cib_model::read_snapshot(root, read_options());
   if (!snapshot) return snapshot;
   // A plan takes the mask for a matching digest, but only in a saved state.
-  if (is_partial) snapshot->from_file = true;
+  if (is_partial || cib::is_read_only_account(reading_user())) snapshot->from_file = true;
   for (model::NodeState& state : snapshot->states) {
     for (model::HistoryResource& resource : state.history) {
       for (model::HistoryOperation& operation : resource.operations) {
@@ -160,6 +161,9 @@ Result<model::Snapshot> Source::read_snapshot(xml::Element root, bool is_partial
 
 Result<Fact<corosync_conf::Settings>> Source::corosync() const {
   if (corosync_conf) return as_fact(corosync_conf::read_file(*corosync_conf), true);
+  // Corosync refuses the dashboard's account, and would log each attempt.
+  if (is_local() && cib::is_read_only_account(reading_user()))
+    return as_fact(corosync_conf::read_file(corosync_conf::kDefaultPath), false);
   if (is_local()) return as_fact(Daemons::current().running_corosync(), false);
   return Fact<corosync_conf::Settings>{.why_missing = "give --corosync-conf FILE"};
 }

@@ -26,10 +26,11 @@ base::Result<ask::Reply> events_page(history::Database& database, const ask::Eve
     if (reply.more) return false;
     reply.last = record.position;
     bytes += record.body.size();
-    if (!access) {
+    // Decoding masks the secrets that an earlier release has left in a configuration change.
+    if (!access && record.subset != history::Subset::kConfiguration) {
       reply.records.push_back(record);
     } else if (auto event = history::to_event(record.position, record.body);
-               event && access->filter(*event)) {
+               event && (!access || access->filter(*event))) {
       reply.records.push_back(history::to_record(*event, record.from_dc));
     }
     return true;

@@ -79,6 +79,7 @@ systole_library(crmd_shell
     remote/remote_proxies.cc
     remote/remote_server.cc
     adapters/result_queue.cc
+    endpoints/masked_cib.cc
     endpoints/scheduler_endpoint.cc
     endpoints/sync_points.cc
     shell.cc

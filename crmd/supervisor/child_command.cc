@@ -11,6 +11,7 @@
 #include "lib/base/strings.h"
 #include "lib/daemon/log_sink.h"
 #include "lib/daemon/process_setup.h"
+#include "lib/ipc/dashboard_account.h"
 
 namespace systole::supervisor {
 
@@ -67,6 +68,9 @@ base::Result<process::Command> child_command(Child child, const ChildOptions& op
                          "user hacluster or group haclient does not exist on this node"};
     }
     if (geteuid() == 0) command.user = process::User{.uid = account->uid, .gid = account->gid};
+    // The controller can give the files of a connection only to a group that it has itself.
+    if (const auto dashboard = ipc::dashboard_account(); dashboard && command.user)
+      command.user->second_group = dashboard->gid;
   }
   auto variables = own_environment();
   // What the service manager gave to the supervisor is not meant for services that agents start.

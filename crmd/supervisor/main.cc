@@ -1,4 +1,5 @@
 #include <signal.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <optional>
 
@@ -119,6 +120,9 @@ base::Result<void> prepare_node() {
     auto made = daemon::make_daemon_folder(folder.path, folder.mode);
     if (!made) return made;
   }
+  // The dashboard's account must reach the recorder's socket. No file there is readable for it.
+  if (chmod(kRunFolder, 0751) != 0)
+    return process::system_error("change the mode of /run/crm", errno);
   // The controller is not root, and Corosync lets nobody else in by itself.
   const auto account = daemon::daemon_account();
   if (!account) return base::Error{base::Errc::kNotFound, "group haclient does not exist"};

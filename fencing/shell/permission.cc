@@ -66,12 +66,14 @@ bool may_fence(Element cib, const std::string& user, std::string_view target) {
 }
 
 bool may_read_device(Element cib, const std::string& user, std::string_view id) {
+  if (cib::is_read_only_account(user)) return false;
   const auto permissions = restrictions(cib, user);
   return !permissions || may_read_device(*permissions, cib, id);
 }
 
 void hide_parameters(Element cib, const std::string& user, std::vector<QueryRow>& rows) {
-  const auto permissions = restrictions(cib, user);
+  const auto permissions =
+      cib::is_read_only_account(user) ? cib::Permissions() : restrictions(cib, user);
   if (!permissions) return;
   for (QueryRow& row : rows) {
     if (!may_read_device(*permissions, cib, row.device.id)) row.device.parameters.clear();

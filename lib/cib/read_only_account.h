@@ -2,15 +2,15 @@
 
 #include <string_view>
 
+#include "lib/base/accounts.h"
+
 namespace systole::cib {
 
-/// The account of the dashboard's server. Its actions run as the person who has logged in.
-inline constexpr std::string_view kDashboardAccount = "systole-dashboard";
-
-/// Whether the daemons refuse every change by this user, whatever the ACLs say. The node that gets
-/// a request decides before it replicates it, so this needs no protocol level.
+/// Whether the daemons refuse every change by this user and hide all secrets from it, whatever the
+/// ACLs say. The node that gets a request decides before it replicates it, so this needs no
+/// protocol level.
 inline bool is_read_only_account(std::string_view user) {
-  return user == kDashboardAccount;
+  return user == base::kDashboardUser;
 }
 
 }  // namespace systole::cib

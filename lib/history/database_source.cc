@@ -6,6 +6,7 @@
 #include "lib/history/event_table.h"
 #include "lib/history/periods.h"
 #include "lib/history/state_table.h"
+#include "lib/text/masking.h"
 #include "lib/text/time_text.h"
 
 namespace systole::history {
@@ -53,6 +54,8 @@ base::Result<std::string> DatabaseSource::state_at(Time time) {
     return {base::Errc::kNotFound, base::cat("the history has no state of the cluster for ",
                                              text::local_date(time), " ", text::local_clock(time))};
   }
+  // Release 0.6 stored the arguments of command lines.
+  text::mask_xml(cib->root());
   return cib->compact();
 }
 

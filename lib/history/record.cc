@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "lib/history/codec.h"
+#include "lib/text/masking.h"
 
 namespace systole::history {
 
@@ -94,6 +95,12 @@ base::Result<Event> to_event(const Position& position, std::string_view body) {
   if (!event) return event;
   event->id = position.id;
   event->time = position.time;
+  // Release 0.6 stored the arguments of command lines, and its nodes still send them.
+  if (auto* change = std::get_if<ConfigurationChange>(&event->details)) {
+    for (DiffHunk& hunk : change->hunks) {
+      for (std::string& line : hunk.lines) line = text::mask_fragments(line);
+    }
+  }
   return event;
 }
 

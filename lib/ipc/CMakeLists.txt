@@ -6,6 +6,7 @@ systole_library(lib_ipc
     compression.cc
     connect_error.cc
     credentials.cc
+    dashboard_account.cc
     frame.cc
     parts.cc
     probe.cc

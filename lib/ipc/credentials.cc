@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/ipc/dashboard_account.h"
 
 namespace systole::ipc {
 
@@ -112,7 +113,7 @@ bool is_daemon(uid_t uid, gid_t gid) {
 
 bool may_connect(const Credentials& client) {
   const auto member = [&](gid_t gid) { return gid == daemon_gid(); };
-  return is_daemon(client.uid, client.gid) ||
+  return is_daemon(client.uid, client.gid) || is_dashboard(client.uid) ||
          std::any_of(client.groups.begin(), client.groups.end(), member);
 }
 

@@ -39,8 +39,8 @@ std::vector<std::string> groups_listing(const std::string& name);
 /// of group haclient, or our own user.
 bool is_daemon(uid_t uid, gid_t gid);
 
-/// Whether such a client may connect to a daemon at all: whom is_daemon() trusts, and members of
-/// group haclient by a supplementary group too.
+/// Whether such a client may connect to a daemon at all: whom is_daemon() trusts, members of
+/// group haclient by a supplementary group too, and the dashboard's account.
 bool may_connect(const Credentials& client);
 
 /// Whether clients with `uid` may do what is reserved to root and the cluster's own daemons.

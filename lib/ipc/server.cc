@@ -21,6 +21,8 @@
 #include "lib/base/strings.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/ipc/credentials.h"
+#include "lib/ipc/dashboard_account.h"
+#include "lib/ipc/endpoints.h"
 #include "lib/ipc/parts.h"
 #include "lib/ipc/qb_poll_handlers.h"
 #include "lib/ipc/send_queue.h"
@@ -252,6 +254,11 @@ Result<void> Server::Impl::admit(uid_t uid, gid_t gid) const {
   if (!is_daemon(uid, gid) && !(client && may_connect(*client))) {
     return Error{Errc::kPermission, cat("neither privileged nor of group ", kDaemonGroup)};
   }
+  // Only these hide secrets from that account. The executor, for example, announces parameters.
+  if (is_dashboard(uid) && name_ != endpoint::kCibReadOnly && name_ != endpoint::kCibReadWrite &&
+      name_ != endpoint::kFencer) {
+    return Error{Errc::kPermission, "the dashboard's account may use only the CIB and the fencer"};
+  }
   const std::size_t most = is_privileged(uid) || uid == geteuid()
                                ? limits_.connections_per_privileged_user_max
                                : limits_.connections_per_user_max;
@@ -281,9 +288,9 @@ std::int32_t Server::Impl::accepted(qb_ipcs_connection_t* qb, uid_t uid, gid_t g
     return -EMSGSIZE;
   }
   // The rings' owner and mode are the authorisation: members of the daemons' group can open them,
-  // root can open anything.
+  // root can open anything. The dashboard's rings get its own group, which the controller has too.
   if (uid != 0 && daemon_gid().has_value()) {
-    qb_ipcs_connection_auth_set(qb, static_cast<uid_t>(-1), *daemon_gid(),
+    qb_ipcs_connection_auth_set(qb, static_cast<uid_t>(-1), is_dashboard(uid) ? gid : *daemon_gid(),
                                 S_IRUSR | S_IWUSR | S_IRGRP | S_IWGRP);
   }
   auto connection = std::make_unique<Connection>(self.limits_.backlog_bytes_max);

@@ -17,6 +17,7 @@ namespace systole::process {
 struct User {
   uid_t uid = 0;
   gid_t gid = 0;
+  std::optional<gid_t> second_group{};  ///< the only supplementary group besides `gid`
 };
 
 /// What a new program leads, so that it can be signalled together with its children.

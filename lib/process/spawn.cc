@@ -42,6 +42,7 @@ struct Launch {
   bool change_user;
   uid_t uid;
   gid_t gid;
+  gid_t second_group;
   bool limit_descriptors;
   rlimit descriptors;
   int error;
@@ -58,7 +59,9 @@ void default_signals() {
 
 // The C library's wrappers of these change all threads, which here would be ours as well.
 bool become(const Launch& launch) {
-  return syscall(SYS_setgroups, 1, &launch.gid) == 0 && syscall(SYS_setgid, launch.gid) == 0 &&
+  const gid_t groups[] = {launch.gid, launch.second_group};
+  const int count = launch.second_group == launch.gid ? 1 : 2;
+  return syscall(SYS_setgroups, count, groups) == 0 && syscall(SYS_setgid, launch.gid) == 0 &&
          syscall(SYS_setuid, launch.uid) == 0;
 }
 
@@ -164,20 +167,22 @@ base::Result<Spawned> spawn(const Command& command, const Descriptors& descripto
   const std::vector<char*> argv = pointers(command.argv);
   const std::vector<char*> environment = pointers(command.environment);
   const std::optional<rlimit> limit = raised_descriptor_limit();
-  Launch launch{.path = command.argv[0].c_str(),
-                .program = lifted[4].get(),
-                .argv = argv.data(),
-                .environment = environment.data(),
-                .directory = command.directory.c_str(),
-                .sources = {lifted[0].get(), lifted[1].get(), lifted[2].get(), lifted[3].get()},
-                .umask = command.umask,
-                .new_session = command.leads == Leads::kSession,
-                .change_user = command.user.has_value(),
-                .uid = command.user ? command.user->uid : 0,
-                .gid = command.user ? command.user->gid : 0,
-                .limit_descriptors = limit.has_value(),
-                .descriptors = limit.value_or(rlimit{}),
-                .error = 0};
+  Launch launch{
+      .path = command.argv[0].c_str(),
+      .program = lifted[4].get(),
+      .argv = argv.data(),
+      .environment = environment.data(),
+      .directory = command.directory.c_str(),
+      .sources = {lifted[0].get(), lifted[1].get(), lifted[2].get(), lifted[3].get()},
+      .umask = command.umask,
+      .new_session = command.leads == Leads::kSession,
+      .change_user = command.user.has_value(),
+      .uid = command.user ? command.user->uid : 0,
+      .gid = command.user ? command.user->gid : 0,
+      .second_group = command.user ? command.user->second_group.value_or(command.user->gid) : 0,
+      .limit_descriptors = limit.has_value(),
+      .descriptors = limit.value_or(rlimit{}),
+      .error = 0};
   void* stack = mmap(nullptr, kStackBytes, PROT_READ | PROT_WRITE,
                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0);
   if (stack == MAP_FAILED) return exec_error(command.argv[0], errno);

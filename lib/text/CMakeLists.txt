@@ -1,1 +1,4 @@
-systole_library(lib_text SOURCES environment_file.cc fence_error.cc masking.cc time_text.cc DEPS lib_base lib_xml)
+systole_library(lib_text
+  SOURCES command_line.cc environment_file.cc fence_error.cc known_secrets.cc masking.cc time_text.cc
+  DEPS lib_base lib_xml
+)

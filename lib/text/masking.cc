@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/text/command_line.h"
 
 namespace systole::text {
 namespace {
@@ -50,11 +52,31 @@ std::pair<std::size_t, std::size_t> url_password(std::string_view text, std::siz
   return {begin + separator + 1, begin + at};
 }
 
+/// MySQL's clients and sshpass take "-pSECRET". "-print" and "-p5432" are other options.
+std::pair<std::size_t, std::size_t> attached_password(std::string_view text, std::size_t begin) {
+  const std::size_t value = begin + 2;
+  if (begin == 0 || text[begin - 1] != ' ' || value == text.size()) return {};
+  const bool is_quoted = text[value] == '"' || text[value] == '\'';
+  if (is_quoted && text.find(text[value], value + 1) == std::string_view::npos) return {};
+  const std::size_t end = is_quoted ? value_end(text, value)
+                                    : std::min(text.find_first_of(" \t\n\"'", value), text.size());
+  const std::string_view word = text.substr(value, end - value);
+  const auto consists_of = [&](std::string_view characters) {
+    return word.find_first_not_of(characters) == std::string_view::npos;
+  };
+  if (consists_of("0123456789:") || consists_of("abcdefghijklmnopqrstuvwxyz-")) return {};
+  return {value, end};
+}
+
 /// The secret that follows the word from `begin` to `end`; an empty range if there is none.
 std::pair<std::size_t, std::size_t> secret_after(std::string_view text, std::size_t begin,
                                                  std::size_t end) {
   if (text.substr(end, 3) == "://") return url_password(text, end);
   const std::string_view word = text.substr(begin, end - begin);
+  if (word.starts_with("-p") && !word.starts_with("-passw")) {
+    if (const auto password = attached_password(text, begin); password.first < password.second)
+      return password;
+  }
   const bool needs_no_sign = word.starts_with("--") || word == "Bearer" || word == "Basic";
   const std::size_t sign = text.find_first_not_of("\"' ", end);
   if (sign == std::string_view::npos) return {};
@@ -73,7 +95,35 @@ bool is_resource_counter(std::string_view name, std::string_view value) {
          (value.ends_with("INFINITY") || base::parse_integer<std::int64_t>(value));
 }
 
-void mask_attributes(xml::Element element) {
+/// The address of a webhook is all that a sender needs.
+std::string mask_recipient(std::string_view address) {
+  const std::size_t path = address.find('/', address.find("//") + 2);
+  if (!address.starts_with("http") || path >= address.size() - 1) return mask_text(address);
+  return base::cat(mask_text(address.substr(0, path + 1)), kMask);
+}
+
+/// The attributes of a bundle's container that are command lines.
+constexpr std::array<std::string_view, 2> kContainerCommands = {"options", "run-command"};
+
+/// Nothing if the attribute is no setting with rules of its own.
+std::optional<std::string> mask_setting(xml::Element element, xml::Attribute attribute) {
+  if (std::ranges::count(kContainerCommands, attribute.name) > 0)
+    return mask_strictly(attribute.name, attribute.value);
+  if (attribute.name != "value") return std::nullopt;
+  if (element.is("recipient")) return mask_recipient(attribute.value);
+  if (!element.is("nvpair")) return std::nullopt;
+  return mask_strictly(element.attribute_or("name", ""), attribute.value);
+}
+
+/// Replaces the quoted text that begins at `begin`, and returns where the replacement ends.
+std::size_t mask_quoted(std::string& line, std::size_t begin, std::string_view name) {
+  const std::size_t size = std::min(line.find('"', begin), line.size()) - begin;
+  const std::string masked = mask_strictly(name, line.substr(begin, size));
+  line.replace(begin, size, masked);
+  return begin + masked.size();
+}
+
+void mask_attributes(xml::Element element, Masking masking) {
   std::vector<std::pair<std::string, std::string>> masked;
   const std::string_view pair_name =
       element.attribute_or("name", element.attribute_or("attribute", ""));
@@ -82,6 +132,9 @@ void mask_attributes(xml::Element element) {
   for (const xml::Attribute attribute : element.attributes()) {
     if (attribute.name == "value" && holds_secret) {
       masked.emplace_back(attribute.name, kMask);
+    } else if (auto setting =
+                   masking == Masking::kStrict ? mask_setting(element, attribute) : std::nullopt) {
+      if (*setting != attribute.value) masked.emplace_back(attribute.name, *std::move(setting));
     } else if (attribute.name != "id" && attribute.name != "xpath" &&
                attribute.value.find_first_of("=: ") != std::string_view::npos) {
       std::string text = mask_text(attribute.value);
@@ -111,6 +164,31 @@ std::string mask_value(std::string_view name, std::string_view value) {
   return is_secret ? std::string(kMask) : mask_text(value);
 }
 
+std::string mask_strictly(std::string_view name, std::string_view value) {
+  const std::size_t arguments = arguments_begin(name, value);
+  if (arguments == std::string_view::npos || is_secret_name(name)) return mask_value(name, value);
+  return base::cat(mask_text(value.substr(0, arguments)), kMask);
+}
+
+std::string mask_fragments(std::string_view line) {
+  constexpr std::string_view kName = "name=\"";
+  constexpr std::string_view kValue = "value=\"";
+  std::string out(line);
+  for (std::size_t at = out.find(kName); at != out.npos; at = out.find(kName, at)) {
+    const std::size_t begin = at + kName.size();
+    at = std::min(out.find('"', begin), out.size());
+    const std::size_t value = out.find(kValue, at);
+    if (value < std::min(out.find('>', at), out.find(kName, at)))
+      at = mask_quoted(out, value + kValue.size(), out.substr(begin, at - begin));
+  }
+  for (const std::string_view name : kContainerCommands) {
+    const std::string start = base::cat(" ", name, "=\"");
+    if (const std::size_t at = out.find(start); at != out.npos)
+      mask_quoted(out, at + start.size(), name);
+  }
+  return out;
+}
+
 std::string mask_text(std::string_view text) {
   std::string out;
   std::size_t copied = 0;
@@ -127,7 +205,7 @@ std::string mask_text(std::string_view text) {
   return out.append(text.substr(copied));
 }
 
-void mask_xml(xml::Element root) {
+void mask_xml(xml::Element root, Masking masking) {
   // It repeats the new values without the names that tell whether they are secret.
   if (xml::Element list = root.is("change") ? root.first_child("change-list") : xml::Element()) {
     list.remove();
@@ -138,11 +216,11 @@ void mask_xml(xml::Element root) {
     root.remove_attribute("op-secure-digest");
     root.set_attribute("op-digest", kMask);
   }
-  if (!root.is("change")) mask_attributes(root);
+  if (!root.is("change")) mask_attributes(root, masking);
   std::vector<xml::Element> comments;
   for (const xml::Element node : root.nodes()) {
     if (!node.is_comment()) {
-      mask_xml(node);
+      mask_xml(node, masking);
     } else if (mask_text(node.text()) != node.text()) {
       comments.push_back(node);
     }

@@ -150,6 +150,8 @@ put packaging/debian/systole.pacemaker.service %{_unitdir}/pacemaker.service
 put packaging/debian/systole.systole-dashboard.service %{_unitdir}/systole-dashboard.service
 put packaging/debian/systole.systole-actions.service %{_unitdir}/systole-actions.service
 put packaging/debian/systole.systole-actions.socket %{_unitdir}/systole-actions.socket
+put packaging/debian/systole.systole-corosync-metrics.socket %{_unitdir}/systole-corosync-metrics.socket
+put packaging/debian/systole@.systole-corosync-metrics.service %{_unitdir}/systole-corosync-metrics@.service
 put packaging/debian/systole.systole-guard.service %{_unitdir}/systole-guard.service
 put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone-start.service
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
@@ -183,18 +185,21 @@ getent passwd hacluster >/dev/null ||
     useradd --system --uid 189 --gid haclient --home-dir %{statedir} --shell /sbin/nologin --comment "cluster manager" hacluster
 
 %pre -f packaging/check-upgrade.sh
+getent group systole-dashboard >/dev/null || groupadd --system systole-dashboard
 getent passwd systole-dashboard >/dev/null ||
-    useradd --system --gid haclient --home-dir / --shell /sbin/nologin --comment "cluster dashboard" systole-dashboard
+    useradd --system --gid systole-dashboard --home-dir / --shell /sbin/nologin --comment "cluster dashboard" systole-dashboard
+# Release 0.6 put the account into haclient, whose members can read passwords.
+[ "$(id -gn systole-dashboard)" != haclient ] || usermod --gid systole-dashboard systole-dashboard
 
 # An upgrade neither stops nor starts a node. It restarts the dashboard if that runs. Debian's rpm lacks these macros.
 %if %{defined systemd_post}
 %post
 %{ocfdir}/systole/mirror disk learn-all || :
 [ ! -d /run/systemd/system ] || /lib/systemd/systemd-sysctl 60-systole.conf || :
-%systemd_post pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
+%systemd_post pacemaker.service systole-dashboard.service systole-corosync-metrics.socket systole-actions.socket systole-actions.service systole-lone-start.service
 
 %preun
-%systemd_preun pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
+%systemd_preun pacemaker.service systole-dashboard.service systole-corosync-metrics.socket systole-actions.socket systole-actions.service systole-lone-start.service
 
 %postun
 # Without the cluster, nothing would let the guarded units start.
@@ -226,6 +231,7 @@ fi
 %{_unitdir}/corosync.service.d
 %{_unitdir}/pacemaker.service
 %{_unitdir}/systole-actions.*
+%{_unitdir}/systole-corosync-metrics*
 %{_unitdir}/systole-dashboard.service
 %{_unitdir}/systole-guard.service
 %{_unitdir}/systole-lone-start.service

@@ -6,6 +6,7 @@
 #include "lib/base/strings.h"
 #include "lib/ocf/agent.h"
 #include "lib/ocf/answer.h"
+#include "lib/text/known_secrets.h"
 
 namespace systole::executor {
 namespace {
@@ -46,6 +47,14 @@ void add_reason(AgentResult& result, const std::string& reason) {
       result.exit_reason.empty() ? reason : base::cat(result.exit_reason, " (", reason, ")");
 }
 
+/// The reason goes into the status and the history, and an agent may quote its parameters in it.
+std::string without_secrets(std::string reason, const Operation& operation) {
+  if (reason.empty()) return reason;
+  text::KnownSecrets secrets;
+  for (const Parameter& each : operation.parameters) secrets.add(each.name, each.value);
+  return secrets.mask(std::move(reason));
+}
+
 }  // namespace
 
 std::string agent_text(const Agent& agent) {
@@ -74,7 +83,7 @@ AgentResult agent_result(const Agent& agent, const Operation& operation,
   const std::string errors = outcome->err.text();
   AgentResult result{.code = ExitCode::kGenericError,
                      .status = ExecutionStatus::kError,
-                     .exit_reason = ocf::exit_reason(errors),
+                     .exit_reason = without_secrets(ocf::exit_reason(errors), operation),
                      .output = ocf::printable_output(outcome->out.text(), errors),
                      .run_time = outcome->run_time};
   switch (outcome->end) {

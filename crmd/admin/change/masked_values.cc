@@ -3,6 +3,7 @@
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
 #include "lib/xml/children.h"
+#include "lib/xml/document.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -29,6 +30,33 @@ xml::Element current_pair(xml::Element current, xml::Element pair) {
   return candidates.size() == 1 ? candidates.front() : xml::Element();
 }
 
+/// Besides nvpairs, the recipient of an alert and the container of a bundle can be masked.
+base::Result<void> restore_attributes(xml::Element element, xml::Element current) {
+  for (const xml::Element child : element.children()) {
+    if (auto restored = restore_attributes(child, current); !restored) return restored;
+  }
+  for (const std::string_view name : {"value", "options", "run-command"}) {
+    const std::string_view mask = element.attribute_or(name, "");
+    if (element.is("nvpair") || element.is("expression") || !mask.ends_with(text::kMask)) continue;
+    const xml::Element owner = element.id().empty() ? element.parent() : element;
+    xml::Element known = xml::find(current, owner.name(), owner.id());
+    if (known && element.id().empty()) known = known.first_child(element.name());
+    if (known) {
+      const xml::Document masked = xml::Document::copy_of(known);
+      text::mask_xml(masked.root());
+      const std::string_view value = known.attribute_or(name, "");
+      if (masked.root().attribute(name) == mask || text::mask_text(value) == mask) {
+        element.set_attribute(name, value);
+        continue;
+      }
+    }
+    return {base::Errc::kInvalidArgument,
+            base::cat("element ", xml::element_name(owner), ": '", name,
+                      "' is masked with asterisks; write the real value")};
+  }
+  return {};
+}
+
 }  // namespace
 
 base::Result<void> restore_masked_values(xml::Element wanted, xml::Element current,
@@ -43,17 +71,19 @@ base::Result<void> restore_masked_values(xml::Element wanted, xml::Element curre
     const bool is_whole_value = mask.find_first_not_of('*') == std::string::npos;
     const std::string subject = base::cat("'", pair.attribute_or("name", ""), "' of ",
                                           xml::element_name(pair.parent().parent()));
-    if (known && (is_whole_value || text::mask_text(value) == mask)) {
+    const std::string strict = text::mask_strictly(pair.attribute_or("name", ""), value);
+    if (known && (is_whole_value || text::mask_text(value) == mask || strict == mask)) {
       pair.set_attribute("value", value);
       warnings.push_back(base::cat("The file has asterisks for ", subject, "; its value is kept."));
-    } else if (is_whole_value || text::mask_text(value) != value) {
+    } else if (is_whole_value || text::mask_text(value) != value ||
+               mask.ends_with(base::cat(" ", text::kMask))) {
       return {base::Errc::kInvalidArgument,
               base::cat(pair.line() > 0 ? base::cat("line ", pair.line(), ": ") : "", "element ",
                         xml::element_name(pair), ": the value of ", subject,
                         " is masked with asterisks; write the real value")};
     }
   }
-  return {};
+  return restore_attributes(wanted, current);
 }
 
 }  // namespace systole::crmd::change

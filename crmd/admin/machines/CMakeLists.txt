@@ -7,6 +7,7 @@ systole_library(crmd_admin_machines
     conf_rollout.cc
     connector.cc
     corosync_key.cc
+    environment.cc
     files.cc
     foreground.cc
     machine.cc

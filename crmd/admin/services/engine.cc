@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/admin/machines/environment.h"
 #include "crmd/admin/machines/managed_units.h"
 #include "crmd/admin/services/project_volumes.h"
 #include "lib/base/shell_quote.h"
@@ -125,11 +126,11 @@ std::vector<std::string> EngineSurvey::values(std::string_view key) const {
 machines::Job agent_job(const Member& member, const std::string& action, change::Parameters more) {
   more.emplace(member.traits().identity, member.identity());
   more.emplace("CRM_meta_timeout", base::cat(kEngineActionTimeout.count()));
-  machines::Job job{.argv = {"env"}, .timeout = kEngineActionTimeout};
-  for (const auto& [name, value] : more)
-    job.argv.push_back(base::cat("OCF_RESKEY_", name, "=", value));
-  job.argv.insert(job.argv.end(), {ocf::agent_path(member.agent).value_or(""), action});
-  return job;
+  std::map<std::string, std::string> variables;
+  for (const auto& [name, value] : more) variables["OCF_RESKEY_" + name] = value;
+  return machines::with_environment({.argv = {ocf::agent_path(member.agent).value_or(""), action},
+                                     .timeout = kEngineActionTimeout},
+                                    variables);
 }
 
 std::string failure_of(const machines::JobResult& result) {

@@ -1,10 +1,13 @@
 #include "crmd/dashboard/metrics/metrics.h"
 
+#include <unistd.h>
+
 #include <chrono>
 #include <mutex>
 #include <utility>
 
 #include "crmd/dashboard/metrics/collector.h"
+#include "crmd/dashboard/metrics/corosync_relay.h"
 #include "crmd/dashboard/metrics/corosync_series.h"
 #include "crmd/dashboard/metrics/exposition.h"
 #include "crmd/dashboard/metrics/health_series.h"
@@ -12,6 +15,7 @@
 #include "crmd/dashboard/metrics/last_change.h"
 #include "crmd/dashboard/metrics/pacemaker_series.h"
 #include "crmd/facts/source.h"
+#include "lib/ipc/credentials.h"
 
 namespace systole::crmd::dashboard {
 namespace {
@@ -38,13 +42,20 @@ class SharedText {
   std::shared_ptr<const std::string> text_ = std::make_shared<const std::string>();
 };
 
-Collector::Read corosync_reader(const std::shared_ptr<SharedText>& out) {
-  return [out, series = std::make_shared<CorosyncSeries>()]() -> base::Result<void> {
+template <typename Reader>
+Collector::Read reader_with(const std::shared_ptr<SharedText>& out) {
+  return [out, series = std::make_shared<Reader>()]() -> base::Result<void> {
     auto text = series->read();
     if (!text) return text.error();
     out->set(std::move(*text));
     return {};
   };
+}
+
+/// Corosync admits a process whose primary group is haclient.
+Collector::Read corosync_reader(const std::shared_ptr<SharedText>& out) {
+  return getegid() == ipc::daemon_gid() ? reader_with<CorosyncSeries>(out)
+                                        : reader_with<CorosyncRelay>(out);
 }
 
 Collector::Read history_reader(const std::shared_ptr<SharedText>& out) {

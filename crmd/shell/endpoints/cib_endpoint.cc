@@ -9,6 +9,7 @@
 #include "crmd/core/wire/sudo_user.h"
 #include "crmd/shell/endpoints/acknowledgement.h"
 #include "crmd/shell/endpoints/element_text.h"
+#include "crmd/shell/endpoints/masked_cib.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
@@ -210,6 +211,8 @@ void CibEndpoint::on_operation(Service& service, const ipc::Peer& peer, const ip
 
 std::optional<CibAnswer> CibEndpoint::answer_here(const Service& service,
                                                   const CibOperation& operation) const {
+  if (cib::is_read_only_account(operation.request.user))
+    return answer_from_masked_cib(context_.controller.document().root(), operation.request);
   const std::string& name = operation.request.operation;
   for (const std::string_view known : kWithoutEffect) {
     if (known == name) return CibAnswer{};
@@ -229,9 +232,6 @@ std::optional<CibAnswer> CibEndpoint::answer_here(const Service& service,
   }
   if (service.read_only && changes) {
     return failure(Errc::kPermission, base::cat(service.server->name(), " takes no changes"));
-  }
-  if (changes && cib::is_read_only_account(operation.request.user)) {
-    return failure(Errc::kPermission, base::cat("user ", operation.request.user, " may only read"));
   }
   if (changes && !context_.has_room(encoded_size(operation.request))) {
     return failure(Errc::kBusy, "too many changes are on their way to the other nodes");
@@ -301,16 +301,22 @@ void CibEndpoint::notify(const effect::NotifyCib& change) {
   const bool controlled = cib::access_control_enabled(context_.controller.document().root());
   for (Service& service : services_) {
     std::vector<ipc::ConnectionId> diffs;
+    std::vector<ipc::ConnectionId> masked_diffs;
     std::vector<ipc::ConnectionId> resyncs;
     std::vector<ipc::ConnectionId> refreshes;
     for (const auto& [connection, client] : service.clients) {
       const bool sees_all = !controlled || cib::is_exempt(client.user);
-      if (client.wants_diffs) (sees_all ? diffs : resyncs).push_back(connection);
+      auto& readers = cib::is_read_only_account(client.user) ? masked_diffs : diffs;
+      if (client.wants_diffs) (sees_all ? readers : resyncs).push_back(connection);
       if (client.wants_refreshes) refreshes.push_back(connection);
     }
     if (!diffs.empty() && !change.patchset.empty()) {
       if (diff.empty()) diff = encode_cib_diff_notice(change);
       service.server->broadcast(diffs, diff, kDiffKey);
+    }
+    if (!masked_diffs.empty() && !change.patchset.empty()) {
+      const std::string masked = encode_masked_diff_notice(change);
+      if (!masked.empty()) service.server->broadcast(masked_diffs, masked, kDiffKey);
     }
     if (!resyncs.empty() && !change.patchset.empty()) {
       if (resync.empty()) resync = encode_cib_resync_notice(change);

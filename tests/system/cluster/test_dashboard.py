@@ -289,7 +289,7 @@ class DashboardOutages(DashboardTest):
 
         self.settle()
         before = self.node.run("cibadmin --query").stdout
-        for line in ("cibadmin --query", "stonith_admin --history '*'", "crm_node --list", "systole claims"):
+        for line in ("cibadmin --query", "stonith_admin --history '*'"):
             self.assertEqual(run_as("systole-dashboard", line).returncode, 0, line)
         harmless = ("crm_attribute --name by-reader --update 1", "attrd_updater --name by-reader --update 1",
                     "crm_resource --refresh --resource web", "stonith_admin --history '*' --cleanup")

@@ -5,7 +5,8 @@ units of systemd run as resources, and our own commands set up clusters.
 Usage: python3 -m tests.system.package.run --packages DIR --work DIR [--debian 12|13] [TEST...].
 DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
-The tests "upgrade" and "upgrade-services" exist if LAB_RELEASE_6_PACKAGES names the folder with the packages of release 0.6.
+The tests "upgrade", "upgrade-services" and "upgrade-secrets" exist if LAB_RELEASE_6_PACKAGES
+names the folder with the packages of release 0.6.
 """
 
 import argparse
@@ -17,7 +18,7 @@ import traceback
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.system.package import (bad_days, cluster_commands, containers, fence_devices, fence_levels, first_cluster, first_year,
-                                  footprint, foreign_cluster, founding, guests, habits, live, manual, pair, playbook,
+                                  footprint, foreign_cluster, founding, guests, habits, leaks, live, manual, pair, playbook,
                                   reconfiguring, refusals, remote, scenarios, service_upgrade, service_values, services,
                                   streaming, units, witness)
 
@@ -32,6 +33,7 @@ TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.s
          "values": service_values.keep_services_as_values, **service_upgrade.TESTS, **refusals.TESTS,
          "manual": manual.with_ipmi, "manual-witness": manual.with_witness,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
+         **leaks.TESTS,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 
 

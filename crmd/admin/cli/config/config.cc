@@ -67,6 +67,8 @@ constexpr std::string_view kEditHelp =
     "The exit status and the JSON are those of 'systole apply'.";
 
 constexpr std::string_view kMaskHelp =
+    "If CIB_file names a saved CIB, its secrets are also masked wherever a log quotes them.\n"
+    "\n"
     "Example:\n"
     "  Prepare a log for a bug report:\n"
     "    systole config mask <pacemaker.log >masked.log";
@@ -96,7 +98,7 @@ Result<Export> export_configuration(const facts::Source& source, bool in_crmsh,
   Export result{xml::Document::copy_of(configuration), ""};
   if (use == ExportUse::kSaving)
     result.omitted_maintenance = change::remove_marked_maintenance(configuration);
-  text::mask_xml(cib->document.root());
+  text::mask_xml(cib->document.root(), text::Masking::kForEditing);
   const auto text = in_crmsh ? change::show_with_crmsh(cib->document)
                              : xml::Document::copy_of(configuration).indented();
   if (!text) return text.error();
@@ -170,7 +172,13 @@ Result<int> mask_input(cli::Call& call) {
   const auto text = process::read_all(STDIN_FILENO, "standard input",
                                       std::numeric_limits<std::size_t>::max() / 2);
   if (!text) return text.error();
-  call.print(without_secrets(*text));
+  text::KnownSecrets known;
+  if (const std::string path = variable_or("CIB_file", ""); !path.empty()) {
+    const auto cib = facts::read_xml_file(path);
+    if (!cib) return cib.error();
+    known.add_all(cib->root());
+  }
+  call.print(without_secrets(*text, known));
   return 0;
 }
 

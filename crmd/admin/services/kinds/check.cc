@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "agents/native/health/target.h"
+#include "crmd/admin/machines/environment.h"
 #include "crmd/admin/machines/network.h"
 #include "crmd/admin/machines/unit_survey.h"
 #include "crmd/admin/services/kind.h"
@@ -34,12 +35,12 @@ base::Result<std::string> failure_of_request(machines::Machine& node, const Memb
   // A start repeats its request until only three times the request's timeout is left.
   const base::Milliseconds timeout =
       base::parse_duration(check.parameter("timeout")).value_or(std::chrono::seconds(3));
-  machines::Job job{{"env", "OCF_ROOT=/usr/lib/ocf",
-                     base::cat("OCF_RESOURCE_INSTANCE=systole-trial-", ::getpid()),
-                     base::cat("OCF_RESKEY_CRM_meta_timeout=", 3 * timeout.count())}};
-  for (const auto& [name, value] : check.parameters)
-    job.argv.push_back(base::cat("OCF_RESKEY_", name, "=", value));
-  job.argv.insert(job.argv.end(), {*program, "start"});
+  std::map<std::string, std::string> variables = {
+      {"OCF_ROOT", "/usr/lib/ocf"},
+      {"OCF_RESOURCE_INSTANCE", base::cat("systole-trial-", ::getpid())},
+      {"OCF_RESKEY_CRM_meta_timeout", base::cat(3 * timeout.count())}};
+  for (const auto& [name, value] : check.parameters) variables["OCF_RESKEY_" + name] = value;
+  machines::Job job = machines::with_environment({{*program, "start"}}, variables);
   const auto started = node.attempt(job);
   job.argv.back() = "stop";
   const auto stopped = started ? node.attempt(job) : started;

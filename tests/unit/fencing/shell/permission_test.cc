@@ -93,6 +93,7 @@ TEST(FencePermission, ParametersAreSeenByThoseWhoMayReadThemInTheCib) {
   EXPECT_EQ(seen(cib.root(), "root"), "own open derived shared unknown ");
   EXPECT_EQ(seen(xml::Element(), "ann"), "");
   EXPECT_EQ(seen(make_cib("false").root(), "cyd"), "own open derived shared unknown ");
+  EXPECT_EQ(seen(make_cib("false").root(), "systole-dashboard"), "");
 }
 
 TEST(FencePermission, IsNotKnown_WithoutACib) {

@@ -173,6 +173,20 @@ class Files(FileTest):
         self.plan(0, real)
         self.assertIn("masked", self.systole(1, "plan", configuration(web(url="ftp://a:****@other"))).stderr)
 
+    def test_a_masked_command_line_is_never_written(self):
+        """A report and the history have only the program, and only the host of a webhook."""
+        def file(command, address):
+            alerts = f'<alerts><alert id="hook" path="/bin/true"><recipient id="to" value="{address}"/></alert></alerts>'
+            return configuration(web(start_cmd=command)).replace("</configuration>", alerts + "</configuration>")
+
+        real = file("/bin/db hunter2", "https://h/hunter2")
+        for masked in (file("/bin/db ****", "https://h/x"), file("/bin/db x", "https://h/****")):
+            self.assertIn("masked", self.systole(1, "plan", masked).stderr)
+        self.assertNotIn("hunter2", self.systole(3, "plan", real).stdout)
+        self.apply(real)
+        self.plan(0, file("/bin/db ****", "https://h/****"))
+        self.plan(0, real)
+
     def test_a_remote_node_gets_an_entry_that_only_a_patch_removes(self):
         """Its standby attribute needs that entry."""
         content = configuration('<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>')
