@@ -70,7 +70,9 @@ int main(int /*argc*/, char** /*argv*/) {
   options.reserve_folder = "/run";
   options.environment = own_environment();
   systole::executor::FencerDevices fence_devices(loop);
-  systole::executor::SystemdUnits units(loop, {.open = systole::executor::open_system_bus});
+  systole::executor::SystemdUnits units(
+      loop, {.open = systole::executor::open_system_bus,
+             .pauses = {.maintenance_permits = std::string(systole::model::kMaintenancePermits)}});
   auto executor =
       systole::executor::Executor::start(loop, std::move(options), {&fence_devices, &units});
   if (!executor) {

@@ -30,6 +30,8 @@ constexpr auto kImpairmentRows = std::to_array<ImpairmentRow>({
     {Impairment::kControllerHung, "controller-hung", "the controller hung and was killed"},
     {Impairment::kExecutorHung, "executor-hung", "the executor hung and was killed"},
     {Impairment::kFencerHung, "fencer-hung", "the fencer hung and was killed"},
+    {Impairment::kMonitorOverdue, "monitor-overdue",
+     "a monitor is overdue, because the executor cannot run it"},
 });
 
 const ImpairmentRow& impairment_row(Impairment impairment) {

@@ -30,6 +30,7 @@ enum class Impairment : std::uint8_t {
   kControllerHung,
   kExecutorHung,
   kFencerHung,
+  kMonitorOverdue,
 };
 using Impairments = std::set<Impairment>;
 

@@ -51,6 +51,8 @@ bool repeat_after_obstacle(Step& step, Action& action) {
   if (!is_routine(action)) {
     if (next >= first_at + action.operation.timeout) return false;
     attempts.first_at = first_at;
+  } else if (!attempts.blocked_since) {
+    attempts.blocked_since = step.now.steady;
   }
   repeat_at(step, action, next);
   return true;
@@ -66,6 +68,10 @@ bool repeat_instead_of_report(Step& step, Action& action, const AgentResult& res
   }
   if (result.inconclusive) return repeat_after_obstacle(step, action);
   return result.status == model::ExecutionStatus::kTimedOut && repeat_after_timeout(step, action);
+}
+
+bool is_overdue(const Action& action, Milliseconds now) {
+  return now - action.attempts.blocked_since.value_or(now) > action.operation.interval;
 }
 
 Operation operation_to_run(const Action& action, Milliseconds now) {

@@ -17,6 +17,9 @@ namespace systole::executor {
 /// ended must have been released.
 bool repeat_instead_of_report(Step& step, Action& action, const AgentResult& result);
 
+/// Whether obstacles have kept a recurring monitor from running for more than its interval.
+bool is_overdue(const Action& action, Milliseconds now);
+
 /// The operation for a run that starts now. A repeated run may get a shorter timeout, because the
 /// DC counts from the first one.
 Operation operation_to_run(const Action& action, Milliseconds now);

@@ -30,7 +30,9 @@ struct Settings {
 /// The runs of an operation since its last result that counted (repetition.h). Not persisted.
 struct Attempts {
   std::optional<Milliseconds> first_at{};  ///< when the first inconclusive run began
-  Milliseconds pause{0};                   ///< after the last inconclusive run
+  /// The same for a monitor that is repeated without a limit.
+  std::optional<Milliseconds> blocked_since{};
+  Milliseconds pause{0};  ///< after the last inconclusive run
   int timeouts = 0;
   bool alarmed = false;  ///< the kernel has reported that a part of the resource is gone
 

@@ -45,7 +45,7 @@ void ActiveUnits::connect() {
   const auto on_change = [this](sd_bus_message* message) {
     const char* const path = sd_bus_message_get_path(message);
     if (path != nullptr && read_string(message) == kUnitInterface)
-      note_state(path, read_changed_active_state(message));
+      note_state(path, read_unit_change(message).active_state);
   };
   if (!bus_->watch_signal(kSystemdBusName, kProperties, "PropertiesChanged", on_change))
     return connect_later();

@@ -12,14 +12,17 @@
 #include <utility>
 
 #include "agents/executor/core/activity.h"
+#include "agents/executor/core/repetition.h"
 #include "agents/executor/core/step.h"
 #include "agents/executor/shell/agent_result.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/daemon/activity_marker.h"
 #include "lib/ipc/credentials.h"
+#include "lib/model/overdue_monitor.h"
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
+#include "lib/process/fresh_marker.h"
 
 namespace systole::executor {
 namespace {
@@ -243,9 +246,16 @@ void Executor::end_run(RunId run, const AgentResult& result) {
   if (known == state_.runs.end()) return;
   const CallId call = known->second;
   const bool was_repeated = state_.actions.at(call).attempts.any();
-  feed(RunEnded{.run = run,
-                .result = hold_.after_run(run, state_.actions.at(call).operation, result)});
+  const Operation& ran = state_.actions.at(call).operation;
+  const Agent& agent = state_.resources.at(ran.resource).resource.agent;
+  const Milliseconds now = read_clocks().steady;
+  feed(RunEnded{
+      .run = run,
+      .result = hold_.after_run(run, ran, paused_checks_.after_run(agent, ran, result, now))});
   const auto action = state_.actions.find(call);
+  if (action != state_.actions.end() && is_overdue(action->second, now) &&
+      !options_.marker_folder.empty())
+    process::renew_marker(base::cat(options_.marker_folder, "/", model::kOverdueMonitorMarker));
   if (was_repeated || action == state_.actions.end() || !action->second.attempts.any()) return;
   const Operation& operation = action->second.operation;
   base::log(LogLevel::kWarning, "Repeating the ", operation.action, " of ", operation.resource,
@@ -258,6 +268,10 @@ void Executor::carry_out(const StartAgent& effect) {
   }
   if (std::optional<AgentResult> early = orphans_.before_run(effect, read_clocks().steady)) {
     return agents_.decline(effect.run, *std::move(early));
+  }
+  if (paused_checks_.skips(effect.agent, effect.operation, read_clocks().steady)) {
+    return agents_.decline(effect.run,
+                           {.code = model::ExitCode::kOk, .status = model::ExecutionStatus::kDone});
   }
   if (effect.operation.action != "monitor") reserve_.make_room();
   agents_.start(effect);

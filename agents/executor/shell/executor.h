@@ -13,6 +13,7 @@
 #include "agents/executor/shell/hold.h"
 #include "agents/executor/shell/journal.h"
 #include "agents/executor/shell/orphans.h"
+#include "agents/executor/shell/paused_checks.h"
 #include "agents/executor/shell/space_reserve.h"
 #include "agents/executor/shell/transport.h"
 #include "agents/executor/shell/watcher.h"
@@ -31,7 +32,8 @@ struct ExecutorOptions {
   std::shared_ptr<Transport> transport{};
   /// Called when the journal begins to lack changes, before any client is told about them.
   std::function<void()> on_journal_failure{};
-  /// The folder of the activity marker (lib/daemon/activity_marker.h); empty for no marker.
+  /// The folder of the activity marker (lib/daemon/activity_marker.h) and of
+  /// model::kOverdueMonitorMarker; empty for no markers.
   std::string marker_folder{};
   /// A folder on the file system in which space is reserved for services; empty for none.
   std::string reserve_folder{};
@@ -105,6 +107,7 @@ class Executor {
   SpaceReserve reserve_;
   Orphans orphans_;
   Hold hold_;
+  PausedChecks paused_checks_;
   AgentRunner agents_;
   Watcher watcher_;
   process::Runner alerts_;

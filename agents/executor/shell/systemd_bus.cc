@@ -56,13 +56,21 @@ std::vector<std::uint32_t> read_processes(sd_bus_message* message) {
   return processes;
 }
 
-std::string read_changed_active_state(sd_bus_message* message) {
-  if (sd_bus_message_enter_container(message, 'a', "{sv}") <= 0) return "";
+UnitChange read_unit_change(sd_bus_message* message) {
+  UnitChange change;
+  if (sd_bus_message_enter_container(message, 'a', "{sv}") <= 0) return change;
   while (sd_bus_message_enter_container(message, 'e', "sv") > 0) {
-    if (read_string(message) == "ActiveState") return read_variant_string(message);
-    if (sd_bus_message_skip(message, "v") < 0 || sd_bus_message_exit_container(message) < 0) break;
+    const std::string name = read_string(message);
+    if (name == "ActiveState") {
+      change.active_state = read_variant_string(message);
+    } else if (name == "Job") {
+      change.has_job = names_job(message);
+    } else if (sd_bus_message_skip(message, "v") < 0) {
+      break;
+    }
+    if (sd_bus_message_exit_container(message) < 0) break;
   }
-  return "";
+  return change;
 }
 
 std::uint64_t read_variant_time(sd_bus_message* message) {

@@ -33,8 +33,11 @@ bool names_job(sd_bus_message* message);
 /// The process ids in the reply to GetProcesses.
 std::vector<std::uint32_t> read_processes(sd_bus_message* message);
 
-/// ActiveState among the changed properties of a PropertiesChanged signal; empty if it is not
-/// there.
-std::string read_changed_active_state(sd_bus_message* message);
+/// The changed properties of a unit in a PropertiesChanged signal.
+struct UnitChange {
+  std::string active_state;  ///< empty if the signal does not have it
+  bool has_job = false;
+};
+UnitChange read_unit_change(sd_bus_message* message);
 
 }  // namespace systole::executor

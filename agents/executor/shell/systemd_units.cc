@@ -76,7 +76,9 @@ std::optional<AgentResult> unit_state_result(std::string_view active_state) {
 SystemdUnits::SystemdUnits(daemon::EventLoop& loop, SystemdSettings settings)
     : loop_(loop),
       settings_(std::move(settings)),
-      files_(settings_.drop_in_folder, settings_.permit_folders) {}
+      files_(settings_.drop_in_folder, settings_.permit_folders),
+      pauses_(loop, settings_.pauses, [this](const std::string& unit) { report_unit_down(unit); }) {
+}
 
 SystemdUnits::~SystemdUnits() = default;
 
@@ -89,7 +91,10 @@ void SystemdUnits::run(const Agent& agent, const Operation& operation, Done done
   Task& task = tasks_[id];
   task.unit = ocf::unit_name(agent.type);
   task.action = operation.action;
-  if (task.action == "start" || task.action == "stop") daemons_.erase(task.unit);
+  if (task.action == "start" || task.action == "stop") {
+    daemons_.erase(task.unit);
+    if (!task.unit.empty()) pauses_.forget(task.unit);
+  }
   task.is_probe = operation.action != "start" && !operation.recurring();
   for (const auto& [name, value] : operation.parameters) {
     if (name == "CRM_meta_op_target_rc")
@@ -399,16 +404,34 @@ void SystemdUnits::find_survivor(TaskId id, const std::string& active_state,
 void SystemdUnits::monitor(TaskId id) {
   ask_property(id, kUnitInterface, "ActiveState", [this, id](const std::string& state) {
     std::optional<AgentResult> result = unit_state_result(state);
+    if ((!result || result->code != ExitCode::kOk) && pass_if_paused(id)) return;
     if (!result) {
       tasks_.at(id).waits_for_state = true;
     } else if (result->code == ExitCode::kOk) {
       const Task& task = tasks_.at(id);
       active_units_[task.path].insert(task.unit);
+      if (!task.expects_stopped && state == "active") pauses_.watch(task.unit);
       confirm_daemon(id);
     } else {
       confirm_inactive(id, state, *result);
     }
   });
+}
+
+/// The monitor does not wait for the start, which can take longer than its timeout.
+bool SystemdUnits::pass_if_paused(TaskId id) {
+  const Task& task = tasks_.at(id);
+  if (task.expects_stopped) return false;
+  const UnitPauses::Verdict verdict = pauses_.judge(task.unit, task.is_probe);
+  if (verdict == UnitPauses::Verdict::kNotPaused) return false;
+  active_units_[task.path].insert(task.unit);
+  if (verdict == UnitPauses::Verdict::kResume) {
+    files_.permit(task.unit);
+    tell_manager("ResetFailedUnit", {task.unit});
+    tell_manager("StartUnit", {task.unit, "fail"});
+  }
+  finish(id, succeeded());
+  return true;
 }
 
 /// The unit of an init script stays active after its daemon has died, because it has
@@ -468,10 +491,17 @@ void SystemdUnits::state_changed(sd_bus_message* message) {
 /// during a slow `systemctl restart`, which leaves the unit active in the end.
 void SystemdUnits::report_if_down(const std::string& path, sd_bus_message* message) {
   if (!active_units_.contains(path)) return;
-  const std::string state = read_changed_active_state(message);
-  if (state != "failed" && state != "inactive") return;
+  const auto [state, has_job] = read_unit_change(message);
+  if (state.empty()) return;
+  bool is_paused = false;
+  for (const std::string& unit : active_units_.at(path))
+    is_paused = pauses_.note_state(unit, state, has_job) || is_paused;
+  if (is_paused || (state != "failed" && state != "inactive")) return;
   const auto names = active_units_.extract(path);
-  for (const std::string& unit : names.mapped()) report_unit_down(unit);
+  for (const std::string& unit : names.mapped()) {
+    pauses_.forget(unit);
+    report_unit_down(unit);
+  }
 }
 
 void SystemdUnits::ask_manager(TaskId id, const char* method,

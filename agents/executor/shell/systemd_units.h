@@ -12,6 +12,7 @@
 #include "agents/executor/shell/systemd_bus.h"
 #include "agents/executor/shell/unit_files.h"
 #include "agents/executor/shell/unit_manager.h"
+#include "agents/executor/shell/unit_pauses.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/model/start_condition.h"
 
@@ -35,12 +36,14 @@ struct SystemdSettings {
   /// How long a monitor or a stop waits for a job that somebody else has given to the unit. It is
   /// at most a quarter of the operation's timeout.
   Milliseconds job_patience{3000};
+  PauseSettings pauses{};
 };
 
 /// Units of systemd as resources, over D-Bus. While the cluster runs a unit, systemd does not
 /// restart it after a failure, and stops it at shutdown only after the cluster manager: a drop-in
 /// says so. An operation ends with a look at the unit after its job, or at its timeout. A service
-/// whose processes still run has not stopped, whatever its state is.
+/// whose processes still run has not stopped, whatever its state is. A unit that somebody
+/// else has stopped on request counts as running for a while (unit_pauses.h).
 class SystemdUnits final : public UnitManager {
  public:
   SystemdUnits(daemon::EventLoop& loop, SystemdSettings settings);
@@ -96,6 +99,8 @@ class SystemdUnits final : public UnitManager {
   void find_survivor(TaskId id, const std::string& active_state,
                      const std::function<void(std::uint32_t)>& next);
   void monitor(TaskId id);
+  /// Ends a monitor with success if its unit only pauses, and returns whether it did.
+  bool pass_if_paused(TaskId id);
   void confirm_daemon(TaskId id);
   void confirm_inactive(TaskId id, const std::string& state, const AgentResult& stopped);
   void state_changed(sd_bus_message* message);
@@ -125,6 +130,7 @@ class SystemdUnits final : public UnitManager {
   daemon::EventLoop& loop_;
   SystemdSettings settings_;
   UnitFiles files_;
+  UnitPauses pauses_;
   TaskId last_ = 0;
   std::map<TaskId, Task> tasks_;
   /// The units that a monitor found active and that have not been reported as down since, by their

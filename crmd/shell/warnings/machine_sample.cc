@@ -8,7 +8,9 @@
 #include "lib/base/strings.h"
 #include "lib/daemon/kill_record.h"
 #include "lib/daemon/log_sink.h"
+#include "lib/model/overdue_monitor.h"
 #include "lib/process/file.h"
+#include "lib/process/fresh_marker.h"
 #include "lib/process/thread_activity.h"
 
 namespace systole::crmd {
@@ -68,6 +70,9 @@ MachineSample sample_machine(const std::string& run) {
   note(Impairment::kMemoryPressure, stalled_percent(pressure) >= kMemoryStallPercent);
   note(Impairment::kRunFull, lacks_room(run, kLeastRunSpace));
   note(Impairment::kSharedMemoryFull, lacks_room("/dev/shm", kLeastSharedMemory));
+  note(Impairment::kMonitorOverdue,
+       process::is_marker_fresh(base::cat(run, "/", model::kOverdueMonitorMarker),
+                                model::kOverdueMonitorLifetime));
   const daemon::BlockedLogs blocked = daemon::blocked_logs(kBlockedLog);
   note(Impairment::kLogFileBlocked, blocked.file);
   note(Impairment::kSyslogBlocked, blocked.syslog);

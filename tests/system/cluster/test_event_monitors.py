@@ -222,7 +222,7 @@ class Services(Steps):
         kill, check = "systemctl kill --signal=KILL sleeper", "systemctl is-active sleeper"
         self.assert_recovers("unit", kill, check)
         self.shell("systemctl restart sleeper && systemctl daemon-reexec")
-        self.assert_recovers("unit", "systemctl stop sleeper", check)
+        self.assert_recovers("unit", "systemctl kill --signal=TERM sleeper", check)
         self.restart_executor()
         self.assert_recovers("unit", kill, check)
         self.assertEqual(self.failures("unit"), 3, "the restart by systemd was no failure")

@@ -86,6 +86,8 @@ class ShortFaults(ClusterTest):
         limit = "prlimit --pid $(pgrep -o -x pacemaker-execd) --nofile="
         self.first.run(limit + "3:")
         self.wait_logged("Repeating the monitor of plain")
+        labs.wait_until(lambda: "a monitor is overdue" in self.second.run("systole status", check=False).stdout, SETTLE_SECONDS,
+                        "the status reports the overdue monitor")
         self.second.run("crm_resource --resource service --ban --node node1")
         self.wait_logged("Repeating the stop of plain")
         self.first.run(limit + "1024:")

@@ -1,3 +1,5 @@
+#include "agents/executor/core/repetition.h"
+
 #include "tests/unit/agents/executor/core/core_bench.h"
 
 namespace systole::executor {
@@ -65,6 +67,19 @@ class Repetition : public ::testing::Test {
 
   CoreBench bench_;
 };
+
+TEST_F(Repetition, AMonitorIsOverdue_FromAMissedTurnUntilItRuns) {
+  const auto overdue = [this] {
+    return is_overdue(bench_.state.actions.begin()->second, bench_.now.steady);
+  };
+  establish_monitor();
+  EXPECT_FALSE(is_reported_within(5s));
+  EXPECT_FALSE(overdue());
+  EXPECT_FALSE(is_reported_within(10s));
+  EXPECT_TRUE(overdue());
+  bench_.finish(current_run());
+  EXPECT_FALSE(overdue());
+}
 
 TEST_F(Repetition, HoldHasNoLimit_AndCostsTheStopNoTime) {
   request("stop");

@@ -11,6 +11,7 @@ systole_test(agents_executor_shell_test
     stored_formats_test.cc
     systemd_units_test.cc
     orphans_test.cc
+    pauses_test.cc
     hold_test.cc
   DEPS agents_executor_shell
 )

@@ -78,14 +78,14 @@ class FakeSystemd {
     bus_->pump();
   }
 
-  void set_state(const std::string& unit, const std::string& state) {
+  void set_state(const std::string& unit, const std::string& state, std::uint32_t job = 0) {
     units[unit].active_state = state;
     sd_bus_message* message = nullptr;
     sd_bus_message_new_signal(bus_->native(), &message, path_of(unit).c_str(),
                               "org.freedesktop.DBus.Properties", "PropertiesChanged");
-    sd_bus_message_append(message, "sa{sv}as", "org.freedesktop.systemd1.Unit", 2,
+    sd_bus_message_append(message, "sa{sv}as", "org.freedesktop.systemd1.Unit", 3,
                           "StateChangeTimestamp", "t", std::uint64_t{1}, "ActiveState", "s",
-                          state.c_str(), 0);
+                          state.c_str(), "Job", "(uo)", job, "/", 0);
     sd_bus_send(bus_->native(), message, nullptr);
     sd_bus_message_unref(message);
     bus_->pump();
