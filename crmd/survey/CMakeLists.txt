@@ -5,6 +5,12 @@ systole_core_library(crmd_survey_core
   DEPS lib_base lib_model
 )
 
+# The units of the configuration, and their start conditions.
+systole_library(crmd_survey_conditions
+  SOURCES conditions/plan.cc conditions/unit_list.cc
+  DEPS crmd_survey_core lib_cib lib_ocf
+)
+
 # What the commands need to ask for it.
 systole_library(crmd_survey_request
   SOURCES configuration.cc request.cc

@@ -6,15 +6,22 @@
 
 #include "lib/base/strings.h"
 
-/// The files with which the commands, the executor and the controller keep the units of systemd
+/// The files with which the commands and the daemons keep the units of systemd
 /// from starting on a standby (decision 0058). A unit with a start condition starts only while one
 /// of its permits exists. A permit is an empty file, so it needs no free space. The numbers in the
 /// names are the versions of the formats.
 namespace systole::model {
 
 inline constexpr std::string_view kAdministratorsUnits = "/etc/systemd/system";
-/// The permanent drop-in with the condition. It sorts before the next one, which overrides it.
+/// The permanent drop-in with the condition. It sorts before kStartDropIn, which overrides its
+/// description.
 inline constexpr std::string_view kConditionDropIn = "40-systole-guard-1.conf";
+/// The folder for the drop-ins that the nodes need not have alike, and that no backup needs.
+inline constexpr std::string_view kControlledUnits = "/etc/systemd/system.control";
+/// There, the condition again. An empty Condition line in a drop-in resets those that sort before.
+inline constexpr std::string_view kLastConditionDropIn = "zzz-systole-guard-1.conf";
+/// There, the drop-in that lets a unit's enabled triggers start and stop with it.
+inline constexpr std::string_view kTriggersDropIn = "zzz-systole-triggers-1.conf";
 /// The drop-in that every release writes below /run before a start. It counts as a permit.
 inline constexpr std::string_view kStartDropIn = "50-pacemaker.conf";
 

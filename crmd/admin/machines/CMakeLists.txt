@@ -29,7 +29,7 @@ systole_library(crmd_admin_machines
     unit_survey.cc
     watched_paths.cc
     witness_files.cc
-  DEPS crmd_survey_request crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
+  DEPS crmd_survey_conditions crmd_survey_request crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
 )
 
 install(PROGRAMS set_id.py DESTINATION share/systole RENAME set-id)

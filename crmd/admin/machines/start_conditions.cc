@@ -1,65 +1,18 @@
 #include "crmd/admin/machines/start_conditions.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "crmd/admin/machines/machine.h"
 #include "crmd/admin/machines/runner.h"
-#include "lib/cib/group_mounts.h"
 #include "lib/model/start_condition.h"
-#include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::machines {
 namespace {
 
 using model::kOwnersLine;
-
-struct StartCondition {
-  UnitNames owners;  ///< the permit of any of these lets the unit start
-  UnitNames timers;  ///< whose job it is
-};
-
-std::string condition_path(const std::string& unit) {
-  return base::cat(model::kAdministratorsUnits, "/", unit, ".d/", model::kConditionDropIn);
-}
-
-std::string joined_names(const UnitNames& names, std::string_view separator) {
-  return base::join(std::vector(names.begin(), names.end()), separator);
-}
-
-/// It is one condition, because a unit's own alternatives (those with '|') would join ours.
-std::string condition_text(std::string unit, const StartCondition& condition) {
-  std::string names = joined_names(condition.owners, ",");
-  std::ranges::replace(names, '\\', '?');
-  std::ranges::replace(unit, '\\', '?');
-  if (condition.owners.size() > 1) names = base::cat("{", names, "}");
-  std::vector<std::string> folders;
-  for (const std::string_view folder :
-       {model::kClaimPermits, model::kMaintenancePermits, model::kSparePermits}) {
-    folders.emplace_back(folder.substr(1));
-  }
-  std::string text = base::cat(
-      "# Systole wrote this file, so that the unit starts only where the cluster runs it.\n",
-      "# To start it by hand, use 'systole maintenance on', or see admin/outage.md in the "
-      "manual.\n",
-      kOwnersLine, joined_names(condition.owners, " "), "\n[Unit]\n",
-      "Description=%N (starts only where the cluster runs it; see systole status)\n",
-      "ConditionPathExistsGlob=/{{", base::join(folders, ","), "}/", model::kPermitPrefix, names,
-      ",run/systemd/system/", names, ".d/", model::kStartDropIn, ",",
-      model::permit_path(model::kLastingPermits.substr(1), unit), "}\n");
-  if (!condition.timers.empty())
-    text += base::cat("StopPropagatedFrom=", joined_names(condition.timers, " "), "\n");
-  return text;
-}
-
-void collect_unit_resources(xml::Element element, std::vector<xml::Element>& found) {
-  if (element.is("primitive") && element.attribute("class") == "systemd") found.push_back(element);
-  if (!element.is("configuration") && !element.is("resources") && !element.is("group")) return;
-  for (const xml::Element child : element.children()) collect_unit_resources(child, found);
-}
-
-std::string unit_of_resource(xml::Element primitive) {
-  return ocf::unit_name(primitive.attribute_or("type", ""));
-}
+using observer::condition_path;
+using observer::last_condition_path;
 
 using ConditionAction = std::function<base::Result<void>()>;
 
@@ -70,79 +23,36 @@ ConditionAction in_turn(ConditionAction first, ConditionAction second) {
   };
 }
 
+bool has_read_condition(const Unit& unit) {
+  return unit.value("DropInPaths").find(model::kConditionDropIn) != std::string::npos;
+}
+
 }  // namespace
 
 UnitNames conditionable_units(xml::Element element) {
-  std::vector<xml::Element> resources;
-  collect_unit_resources(element, resources);
   UnitNames units;
-  for (const xml::Element each : resources) units.insert(unit_of_resource(each));
-  units.erase("");
+  for (const observer::ListedUnit& each : observer::list_units(element)) {
+    if (each.can_have_condition()) units.insert(each.unit);
+  }
   return units;
-}
-
-UnitNames parts_pulled_in(UnitSurvey& survey, const std::string& name, UnitNames own) {
-  UnitNames parts;
-  for (std::vector<std::string> open{name}; !open.empty();) {
-    const Unit& unit = survey.show(open.back());
-    open.pop_back();
-    own.merge(unit.related("TriggeredBy ConsistsOf BoundBy"));
-    for (const std::string& needed : unit.related("Wants Requires BindsTo")) {
-      if (own.contains(needed) && parts.insert(needed).second) open.push_back(needed);
-    }
-  }
-  return parts;
-}
-
-StartConditions plan_conditions(UnitSurvey& survey, xml::Element configuration,
-                                const UnitNames& units) {
-  std::vector<xml::Element> resources;
-  collect_unit_resources(configuration, resources);
-  const UnitNames all = conditionable_units(configuration);
-  UnitNames mounts;
-  for (const std::string& directory : cib::exclusive_mounts(configuration))
-    mounts.insert(ocf::mount_unit(directory));
-  std::map<std::string, StartCondition> conditions;
-  for (const xml::Element resource : resources) {
-    const std::string name = unit_of_resource(resource);
-    if (units.empty() || name.empty()) continue;
-    const Unit& unit = survey.show(name);
-    conditions[name].owners.insert(name);
-    for (const std::string& job : unit.related("Triggers")) {
-      conditions[job].owners.insert(name);
-      if (name.ends_with(".timer")) conditions[job].timers.insert(name);
-    }
-    // A skipped unit still pulls these in. It must also be able to when the cluster starts it.
-    UnitNames own = mounts;
-    if (resource.parent().is("group")) own.merge(conditionable_units(resource.parent()));
-    for (const std::string& part : parts_pulled_in(survey, name, std::move(own)))
-      conditions[part].owners.insert(name);
-    for (const std::string& trigger : unit.related("TriggeredBy")) {
-      if (!all.contains(trigger)) conditions[trigger].owners.insert(name);
-    }
-  }
-  StartConditions texts;
-  for (const auto& [name, condition] : conditions) {
-    const auto is_wanted = [&](const std::string& owner) { return units.contains(owner); };
-    if (std::ranges::any_of(condition.owners, is_wanted))
-      texts.emplace(name, condition_text(name, condition));
-  }
-  return texts;
 }
 
 base::Result<StartConditions> missing_conditions(Machine& node, xml::Element configuration,
                                                  const UnitNames& units) {
   UnitSurvey survey(node, {});
   StartConditions missing;
-  for (const auto& [unit, text] : plan_conditions(survey, configuration, units)) {
-    const auto present = node.read(condition_path(unit));
-    if (!present) return present.error();
+  const auto show = [&](const std::string& name) -> const Unit& { return survey.show(name); };
+  for (const auto& [unit, files] :
+       observer::plan_conditions(show, observer::list_units(configuration), units)) {
+    const auto first = node.read(condition_path(unit));
+    const auto last = first ? node.read(last_condition_path(unit)) : first;
+    if (!last) return last.error();
     // A machine without systemd shows no unit at all.
     const Unit& shown = survey.show(unit);
     if (shown.id().empty()) continue;
     // An interrupted run may have written the file without reloading systemd.
-    const bool is_unread = shown.value("LoadState") == "loaded" && !has_condition(shown);
-    if (*present != text || is_unread) missing.emplace(unit, text);
+    const bool is_unread = shown.value("LoadState") == "loaded" && !has_read_condition(shown);
+    if (*first != files.first || *last != files.last || is_unread) missing.emplace(unit, files);
   }
   return missing;
 }
@@ -153,12 +63,19 @@ Steps condition_steps(Machine& node, const StartConditions& conditions,
     return unmanaged.contains(std::string(owner));
   };
   Steps steps;
-  for (const auto& [unit, text] : conditions) {
+  for (const auto& [unit, files] : conditions) {
     Step condition =
         write_step(base::cat("Adding a start condition to ", unit, " on ", node.name(), "."), node,
-                   {condition_path(unit)}, text, {{"systemctl", "daemon-reload"}});
+                   {condition_path(unit)}, files.first);
     condition.is_done = nullptr;
-    if (std::ranges::all_of(model::condition_owners(text), is_unmanaged)) {
+    // The removal finds a condition by its first file, which must therefore outlast the other one.
+    const Step last = write_step("", node, {last_condition_path(unit)}, files.last);
+    const ConditionAction reload = [&node] {
+      return node.execute({{"systemctl", "daemon-reload"}});
+    };
+    condition.run = in_turn(in_turn(condition.run, last.run), reload);
+    condition.take_back = in_turn(in_turn(last.take_back, condition.take_back), reload);
+    if (std::ranges::all_of(model::condition_owners(files.first), is_unmanaged)) {
       const Step permit =
           write_step("", node, {model::permit_path(model::kLastingPermits, unit)}, "");
       condition.run = in_turn(permit.run, condition.run);
@@ -197,17 +114,16 @@ base::Result<void> remove_conditions(Machine& node, const UnitNames& managed, Ru
     };
     if (std::ranges::any_of(model::condition_owners(line), is_managed)) continue;
     const std::string path(line.substr(0, end));
+    const std::string unit = std::filesystem::path(path).parent_path().stem();
+    const Job remove{
+        {"rm", "-f", "--", observer::triggers_path(unit), last_condition_path(unit), path}};
     steps.push_back({.description = base::cat("Removing ", path, " on ", node.name(), "."),
-                     .run = [&node, path] {
-                       const auto removed = node.execute({{"rm", "-f", "--", path}});
+                     .run = [&node, remove] {
+                       const auto removed = node.execute(remove);
                        return removed ? node.execute({{"systemctl", "daemon-reload"}}) : removed;
                      }});
   }
   return runner.run(steps);
-}
-
-bool has_condition(const Unit& unit) {
-  return unit.value("DropInPaths").find(model::kConditionDropIn) != std::string::npos;
 }
 
 }  // namespace systole::crmd::machines

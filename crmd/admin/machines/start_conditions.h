@@ -1,19 +1,20 @@
 #pragma once
 
-#include <map>
 #include <string>
 
 #include "crmd/admin/machines/step.h"
 #include "crmd/admin/machines/unit_survey.h"
+#include "crmd/survey/conditions/plan.h"
 #include "lib/xml/element.h"
 
 /// The drop-ins that let a unit start only where the cluster runs it (lib/model/start_condition.h).
+/// The observer keeps them. A command writes and removes them too, so that they are right when it
+/// ends.
 namespace systole::crmd::machines {
 
 class Runner;
 
-/// The text of each drop-in, by its unit.
-using StartConditions = std::map<std::string, std::string>;
+using observer::StartConditions;
 
 /// The units of the resources below `element` that can have a start condition. A clone runs on
 /// several nodes, and so has none.
@@ -22,16 +23,7 @@ UnitNames conditionable_units(xml::Element element);
 /// Those of conditionable_units() that have a start condition on the node.
 UnitNames units_with_condition(Machine& node, xml::Element configuration);
 
-/// What a start of the unit pulls in even if it is skipped: its triggers, the units that stop with
-/// it, and those among `own`.
-UnitNames parts_pulled_in(UnitSurvey& survey, const std::string& name, UnitNames own);
-
-/// The start conditions for the resources with one of `units`. They also cover what such a unit
-/// would start on a standby: its parts, the jobs that it triggers, and the cluster's mounts.
-StartConditions plan_conditions(UnitSurvey& survey, xml::Element configuration,
-                                const UnitNames& units);
-
-/// Those of plan_conditions() that the node lacks.
+/// Those of observer::plan_conditions() that the node lacks.
 base::Result<StartConditions> missing_conditions(Machine& node, xml::Element configuration,
                                                  const UnitNames& units);
 
@@ -44,7 +36,5 @@ base::Result<void> complete_conditions(Machine& node, xml::Element configuration
 
 /// Removes the start conditions that serve none of `managed`.
 base::Result<void> remove_conditions(Machine& node, const UnitNames& managed, Runner& runner);
-
-bool has_condition(const Unit& unit);
 
 }  // namespace systole::crmd::machines

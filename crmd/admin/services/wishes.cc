@@ -26,6 +26,11 @@ bool has_value(const Member& member, const std::string& name, const std::string&
          (found->second == wanted || text::mask_value(name, found->second) == wanted);
 }
 
+/// A kind may complete a parameter of a new member, so that it differs from the words.
+bool has_default(const Member& member, const Wish& wish, const std::string& name) {
+  return wish.defaults.contains(name) && has_value(member, name, wish.defaults.at(name));
+}
+
 /// A secret stays, because the file is not meant to hold it.
 bool is_unwanted(const Wish& wish, const std::string& name) {
   const auto covers = [&](const std::string& each) { return each == name || each == "*"; };
@@ -57,7 +62,9 @@ base::Result<Wishes> plan_wishes(const std::string& service, const Words& words)
 
 Fit fit_of(const Wish& wish, const Member& member) {
   if (!is_same_agent(wish, member)) return Fit::kNone;
-  const auto is_had = [&](const auto& pair) { return has_value(member, pair.first, pair.second); };
+  const auto is_had = [&](const auto& pair) {
+    return has_value(member, pair.first, pair.second) || has_default(member, wish, pair.first);
+  };
   if (std::ranges::all_of(wish.parameters, is_had)) {
     const auto is_extra = [&](const auto& pair) { return is_unwanted(wish, pair.first); };
     return member.is_opaque || std::ranges::any_of(member.parameters, is_extra) ? Fit::kFulfilled
@@ -92,7 +99,7 @@ base::Result<Member> fulfil(const std::string& service, const Wish& wish, const 
     std::erase_if(member.parameters,
                   [&](const auto& pair) { return is_unwanted(wish, pair.first); });
   for (const auto& [name, value] : wish.parameters) {
-    if (has_value(member, name, value)) continue;
+    if (has_value(member, name, value) || has_default(member, wish, name)) continue;
     if (value.find(text::kMask) != std::string::npos) {
       return {base::Errc::kUsage,
               base::cat("the parameter ", name, " of ", member.id,

@@ -4,6 +4,7 @@
 
 #include "crmd/admin/machines/unit_survey.h"
 #include "crmd/admin/services/kind.h"
+#include "crmd/admin/services/kinds/mount_cyrus.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
@@ -63,7 +64,12 @@ class MountKind final : public Kind {
     return {};
   }
 
+  void update(xml::Element /*configuration*/, xml::Element group) const override {
+    add_journal_for_cyrus(group);
+  }
+
   base::Result<void> take_over(const Takeover& takeover) const override {
+    object_to_cyrus_on_xfs(takeover);
     takeover.ask([&](machines::Machine& node, const Candidate& candidate) -> base::Result<void> {
       const Member& member = candidate.member;
       const auto origin = machines::UnitSurvey(node, {}).find_boot_mount(

@@ -5,8 +5,11 @@
 #include "crmd/admin/machines/managed_units.h"
 #include "crmd/admin/machines/unit_containers.h"
 #include "crmd/admin/services/kind.h"
+#include "crmd/admin/services/kinds/mount_cyrus.h"
 #include "crmd/admin/services/unit_takeover.h"
+#include "crmd/survey/conditions/unit_list.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::services {
@@ -14,13 +17,17 @@ namespace {
 
 constexpr Word kUnit{{"unit", 'u', "UNIT", "Run a unit of systemd"}};
 
-constexpr std::string_view kClusterUnits =
-    "corosync corosync-qdevice pacemaker pacemaker_remote sbd sbd_remote";
-
 std::string short_unit_name(const std::string& text) {
   std::string unit = ocf::unit_name(text);
   if (unit.ends_with(ocf::kServiceSuffix)) unit.resize(unit.size() - ocf::kServiceSuffix.size());
   return unit;
+}
+
+std::string refusal_of_needed(const std::string& unit) {
+  return base::cat(
+      short_unit_name(unit),
+      " is a part of the cluster or needed by it on every node, and cannot be one of its services",
+      unit.starts_with("ssh") ? "; for SFTP, run a second sshd with a unit of its own" : "");
 }
 
 void raise_timeout(const machines::Unit& unit, std::string_view operation,
@@ -77,6 +84,10 @@ class UnitExamination {
                     report->unit.id()));
     }
     object_to_unit(*report, takeover_.work);
+    // A file of XML or crmsh, or an alias, has come past UnitKind::complete().
+    if (observer::is_needed_by_cluster(report->unit.id()) && !candidate.is_managed &&
+        !cib::has_instances(candidate.primitive))
+      takeover_.work.objections.insert(refusal_of_needed(report->unit.id()));
     if (machines::leaves_containers_to_docker(node, report->unit)) {
       takeover_.work.objections.insert(
           base::cat(name,
@@ -155,11 +166,9 @@ class UnitKind final : public Kind {
       const std::string unit = short_unit_name(text);
       if (unit.empty() || unit.starts_with('-'))
         return {base::Errc::kUsage, base::cat("'", text, "' is not the name of a unit")};
-      if (std::ranges::count(base::split(kClusterUnits, " "), unit) > 0)
-        return {base::Errc::kUsage,
-                base::cat(unit, " is a part of the cluster, and cannot be one of its services")};
       wishes.push_back({unit, {"systemd", "", unit}});
     }
+    expect_journal_for_cyrus(wishes);
     return {};
   }
 
@@ -170,6 +179,7 @@ class UnitKind final : public Kind {
   base::Result<void> complete(const Completion& completion, Member& member) const override {
     if (!member.is_new) return {};
     const std::string name = ocf::unit_name(member.agent.type);
+    if (observer::is_needed_by_cluster(name)) return {base::Errc::kUsage, refusal_of_needed(name)};
     completion.nodes.ask([&](machines::Machine& node) {
       machines::UnitSurvey survey(node, {});
       const machines::Unit& unit = survey.show(name);
@@ -184,6 +194,7 @@ class UnitKind final : public Kind {
   }
 
   base::Result<void> take_over(const Takeover& takeover) const override {
+    object_to_cyrus_on_xfs(takeover);
     UnitExamination units(takeover);
     takeover.ask(
         [&](machines::Machine& node, const Candidate& each) { return units.examine(node, each); });

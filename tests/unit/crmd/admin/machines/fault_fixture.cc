@@ -130,7 +130,8 @@ void FaultFixture::try_fault(const std::string& line, Fault fault, const Facts& 
   Facts end = expected.goal_of(world_);
   std::erase_if(end, [&](const auto& fact) {
     return expected.may_leave_guards && !goal.contains(fact.first) &&
-           (fact.first + fact.second).find(model::kConditionDropIn) != std::string::npos;
+           ((fact.first + fact.second).find(model::kConditionDropIn) != std::string::npos ||
+            (fact.first + fact.second).find(model::kLastConditionDropIn) != std::string::npos);
   });
   EXPECT_EQ(differences(end, goal), "") << "in the end";
 }

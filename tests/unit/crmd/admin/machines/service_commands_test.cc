@@ -297,6 +297,33 @@ TEST_F(ServiceCommands, MirrorReplace) {
   expect_survives_faults(cat("mirror replace web node2 /dev/sdc", kConsent));
 }
 
+TEST_F(ServiceCommands, CyrusGetsADataJournal_AndNoXfs) {
+  const std::string add =
+      cat("service add mail --unit cyrus-imapd", kConsent, " --mirror /dev/sdb,/srv/data");
+  EXPECT_TRUE(run(add + ",xfs").says("use ext4"));
+  given(add);
+  EXPECT_THAT(world().cib, testing::HasSubstr(R"(value="data=journal")"));
+  expect_unchanged_by(add);
+}
+
+TEST_F(ServiceCommands, CyrusKeepsTheOtherOptionsOfAMount) {
+  const std::string add =
+      cat("service add mail --unit cyrus-imapd --mount /dev/sdc,/srv/mail,ext4,noatime", kConsent);
+  given(add);
+  EXPECT_THAT(world().cib, testing::HasSubstr(R"(value="noatime,data=journal")"));
+  expect_unchanged_by(add);
+}
+
+TEST_F(ServiceCommands, AUnitThatTheClusterNeedsIsRefused) {
+  given(cat(kAddWeb, kConsent));
+  for (const char* line :
+       {"service add sftp --unit ssh", "service change web --unit sshd.service"}) {
+    const Outcome refused = run(cat(line, " --force", kConsent));
+    EXPECT_TRUE(refused.says("cannot be one of its services")) << refused.err;
+    EXPECT_EQ(refused.changes, Words());
+  }
+}
+
 TEST_F(ServiceCommands, MirrorReplaceWarnsOfOtherUserIds) {
   given(cat(kAddMirror, kConsent));
   for (const char* key : {"role", "resource", "mirror size", "file system"})
