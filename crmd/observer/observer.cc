@@ -35,6 +35,7 @@ Observer::Observer(daemon::EventLoop& loop, Multicast multicast)
       filter_(last_report()) {
   schedule_round(kFirstRoundDelay);
   if (!has_systemd_) return;
+  keeper_.emplace(loop);
   auto watch = FileWatch::start();
   if (!watch) {
     base::log(base::LogLevel::kWarning,
@@ -67,12 +68,14 @@ void Observer::on_message(const cluster::Member& sender, std::string_view messag
 
 void Observer::refresh() {
   caches_.queries.forget();
+  if (keeper_) keeper_->forget_answers();
   schedule_round({});
 }
 
 void Observer::schedule_round(std::chrono::seconds delay) {
   round_ = loop_.call_after(delay, [this] {
     alarm(kHangSeconds);
+    if (keeper_) keeper_->review();
     run_round();
     malloc_trim(0);
     schedule_round(kRoundInterval);

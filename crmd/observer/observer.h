@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "crmd/observer/core/exchange.h"
 #include "crmd/observer/core/report_filter.h"
 #include "crmd/observer/file_watch.h"
+#include "crmd/observer/unit_keeper.h"
 #include "crmd/survey/node/memory_store.h"
 #include "lib/cluster/cluster.h"
 #include "lib/daemon/event_loop.h"
@@ -46,6 +48,7 @@ class Observer {
   bool has_systemd_;                  ///< without it, no process can be attributed to a service
   std::unique_ptr<FileWatch> watch_;  ///< null if the kernel does not allow it
   bool watches_all_ = false;
+  std::optional<UnitKeeper> keeper_;  ///< only with systemd
   ClusterView view_;
   Caches caches_;
   std::string last_calls_;  ///< those of the view at the last round

@@ -97,7 +97,7 @@ systole_library(crmd_shell
     host/own_attributes.cc
     host/reach_watch.cc
     problems/problem_watch.cc
-  DEPS agents_executor_bus crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
+  DEPS agents_executor_bus crmd_survey_conditions crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core crmd_facts crmd_shell_problems
 )
 

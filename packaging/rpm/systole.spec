@@ -163,6 +163,7 @@ for unit in libvirt-guests virtqemud; do
     install -d %{buildroot}%{_unitdir}/$unit.service.d
     ln -s ../libvirtd.service.d/41-systole-vm.conf %{buildroot}%{_unitdir}/$unit.service.d/
 done
+install -D -m 755 packaging/debian/etc/libvirt/hooks/qemu.d/systole %{buildroot}%{_sysconfdir}/libvirt/hooks/qemu.d/systole
 put packaging/debian/etc/needrestart/conf.d/systole.conf %{_sysconfdir}/needrestart/conf.d/systole.conf
 put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
@@ -204,7 +205,7 @@ getent passwd systole-dashboard >/dev/null ||
 %postun
 # Without the cluster, nothing would let the guarded units start.
 if [ "$1" -eq 0 ]; then
-    rm -f %{_sysconfdir}/systemd/system/*.d/40-systole-guard-1.conf
+    rm -f %{_sysconfdir}/systemd/system/*.d/40-systole-guard-1.conf %{_sysconfdir}/systemd/system.control/*.d/zzz-systole-*-1.conf
     systemctl daemon-reload || :
 fi
 %systemd_postun pacemaker.service
@@ -244,6 +245,8 @@ fi
 %{_datadir}/systole/dashboard
 %{_datadir}/systole/prometheus
 %{_datadir}/systole/set-id
+%{_datadir}/systole/guest-hook
+%config(noreplace) %{_sysconfdir}/libvirt/hooks/qemu.d/systole
 
 %files remote
 %dir %{daemondir}

@@ -56,7 +56,7 @@ LAYERS = {
     **{part: CORE_LIBRARIES + CORE_PARTS[:place] for place, part in enumerate(CORE_PARTS)},
     "crmd/remote_login": [],
     "crmd/shell": ["lib", "policy", "crmd/core", "crmd/health", "crmd/facts", "agents/executor/shell/active_units.h",
-                   "agents/native/health/target.h"],
+                   "agents/native/health/target.h", "crmd/survey/conditions/unit_list.h"],
     "crmd/health": ["lib/base", "lib/model", "policy"],
     "crmd/supervisor": ["lib"],
     "crmd/tools": ["lib", "policy", "crmd/prediction"],

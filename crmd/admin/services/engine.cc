@@ -236,9 +236,7 @@ base::Result<std::vector<Autostart>> EngineKind::autostarts(machines::Machine& n
   const auto survey = survey_engine(node, member);
   if (!survey) return survey.error();
   std::vector<Autostart> found;
-  for (const std::string& each : survey->values("autostart"))
-    found.push_back(
-        {base::cat(title(member), " is set to start by itself"), set_autostart(each, false).argv});
+  // The agents remove the engine's own autostart before the engine starts.
   for (const std::string& unit : survey->values("starter"))
     found.push_back(
         {base::cat(unit, " also starts ", title(member)), {"systemctl", "disable", "--now", unit}});

@@ -15,6 +15,7 @@ systole_core_library(crmd_core_transition
     shown_waits.cc
     transition.cc
     unfinished_work.cc
+    unit_timeouts.cc
     refusals.cc
   DEPS crmd_core_operations
 )

@@ -13,6 +13,7 @@
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/transition.h"
+#include "crmd/core/transition/unit_timeouts.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 #include "lib/model/deleted_resource.h"
@@ -116,6 +117,7 @@ Operation operation_of(const TransitionContext& state, const Transition& transit
     for (const auto& [name, value] : action.attributes->odd) add(name, value);
   }
   keep_recorded_agent(state.replica, out);
+  extend_to_unit_limit(state.replica, out);
   const auto running = state.operations.running.find(out.node_id);
   if (out.task == "stop" && running != state.operations.running.end())
     stop_as_it_runs(running->second, out);

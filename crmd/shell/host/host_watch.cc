@@ -1,18 +1,23 @@
 #include "crmd/shell/host/host_watch.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "crmd/core/interlock/ledger.h"
 #include "crmd/shell/host/marker_set.h"
 #include "crmd/shell/host/own_attributes.h"
+#include "lib/base/log.h"
 #include "lib/cib/document.h"
 #include "lib/cib/group_mounts.h"
 #include "lib/model/agent_traits.h"
 #include "lib/model/carrier.h"
+#include "lib/model/pauses.h"
 #include "lib/model/start_condition.h"
 #include "lib/model/unit_restarts.h"
 #include "lib/ocf/unit_name.h"
+#include "lib/process/file.h"
 
 namespace systole::crmd {
 namespace {
@@ -43,6 +48,7 @@ HostWatch::HostWatch(Context context)
 
 HostWatch::~HostWatch() {
   replace_markers(context_.marker_folder, model::kPermitPrefix, {});
+  unlink(base::cat(context_.marker_folder, "/", observer::kUnitListFile).c_str());
 }
 
 void HostWatch::note_change() {
@@ -69,11 +75,15 @@ void HostWatch::read_configuration() {
     const model::AgentTraits traits = model::traits_of(rule.agent);
     if (rule.unmanaged && traits.is_native && traits.is(model::AgentRole::kAddress))
       unmanaged_addresses.insert(id);
-    if (rule.agent.standard != "systemd" || rule.bundled) continue;
+    if (rule.bundled ||
+        ocf::resolved_standard({rule.agent.standard, "", rule.agent.type}) != "systemd")
+      continue;
     units.insert(units_[id] = ocf::unit_name(rule.agent.type));
   }
   mounts_ = cib::mounts_before_members(units.empty() ? xml::Element()
                                                      : root.first_child("configuration"));
+  listed_ = units.empty() ? observer::UnitList()
+                          : observer::list_units(root.first_child("configuration"));
   addresses_ = cib::addresses_before_checks(root.first_child("configuration"));
   replace_markers(context_.marker_folder, model::kUnmanagedAddressPrefix,
                   std::move(unmanaged_addresses));
@@ -81,6 +91,26 @@ void HostWatch::read_configuration() {
   mark_maintenance();
   has_lasting_permits_ = false;
   permit_unmanaged_units();
+  give_list_to_observer();
+}
+
+/// Like permit_unmanaged_units(), this trusts only the configuration of a partition with quorum.
+void HostWatch::give_list_to_observer() {
+  if (!context_.controller.quorate()) return;
+  const interlock::Ledger& ledger = context_.controller.ledger();
+  observer::UnitList list = listed_;
+  for (observer::ListedUnit& each : list) {
+    if (each.kind != observer::ListedUnit::Kind::kManaged) continue;
+    if (is_left_to_people(ledger, each.resource) ||
+        !ledger.rules.of(each.resource).is_discovered_on(ledger.own.name))
+      each.kind = observer::ListedUnit::Kind::kUnmanaged;
+  }
+  if (given_list_ == list) return;
+  const auto written =
+      process::replace_file(base::cat(context_.marker_folder, "/", observer::kUnitListFile),
+                            observer::unit_list_text(list), {.mode = 0644});
+  if (!written) return base::log(base::LogLevel::kInfo, written.error().message, ", ignoring");
+  given_list_ = std::move(list);
 }
 
 void HostWatch::mark_maintenance() {
@@ -109,6 +139,7 @@ void HostWatch::review() {
   read_configuration();
   mark_maintenance();
   permit_unmanaged_units();
+  give_list_to_observer();
   publish(model::kStrayUnitsAttribute, stray_units());
   publish(model::kRestartingAttribute, restarting_resources());
 }
@@ -130,11 +161,16 @@ HostWatch::Names HostWatch::stray_units() const {
   return strays;
 }
 
+bool HostWatch::is_paused(const std::string& unit) const {
+  return !active_.is_active(unit) &&
+         access(base::cat(model::kPausesFolder, "/", unit).c_str(), F_OK) == 0;
+}
+
 HostWatch::Names HostWatch::restarting_resources() const {
   const interlock::Ledger& ledger = context_.controller.ledger();
   Names restarting;
   for (const auto& [id, unit] : units_) {
-    if (!active_.is_changing(unit) || is_left_to_people(ledger, id)) continue;
+    if ((!active_.is_changing(unit) && !is_paused(unit)) || is_left_to_people(ledger, id)) continue;
     const interlock::Claim* const claim = find_claim(ledger, {ledger.own.name, id});
     // The cluster's own start pins the claim, and its own stop is an expected proof.
     if (claim != nullptr && claim->has_run && !claim->is_pinned() && claim->proofs.empty())

@@ -11,14 +11,16 @@
 #include "agents/executor/shell/active_units.h"
 #include "crmd/core/controller.h"
 #include "crmd/shell/worker.h"
+#include "crmd/survey/conditions/unit_list.h"
 #include "lib/daemon/event_loop.h"
 
 namespace systole::crmd {
 
 /// Keeps this machine's systemd and the cluster informed of each other
-/// (lib/model/start_condition.h). It lifts the start conditions of the units that the cluster does
-/// not manage, marks the addresses that it does not manage, and reports the managed units that run
-/// here without a claim, or that restart without an order. It does not poll.
+/// (lib/model/start_condition.h). It lists the units for the observer, lifts the start conditions
+/// of the units that the cluster does not manage, marks the addresses that it does not manage, and
+/// reports the managed units that run here without a claim, or that pause or restart without an
+/// order. It does not poll.
 class HostWatch {
  public:
   struct Context {
@@ -52,6 +54,8 @@ class HostWatch {
   void read_configuration();
   void mark_maintenance();
   void permit_unmanaged_units();
+  void give_list_to_observer();
+  bool is_paused(const std::string& unit) const;
   Names stray_units() const;
   Names restarting_resources() const;
   void publish(std::string_view attribute, const Names& names);
@@ -61,6 +65,8 @@ class HostWatch {
   std::map<std::string, std::string> units_;  ///< by resource
   std::map<std::string, std::vector<std::string>, std::less<>> mounts_;
   std::map<std::string, std::string, std::less<>> addresses_;  ///< by health check
+  observer::UnitList listed_;
+  std::optional<observer::UnitList> given_list_;  ///< as the observer has it
   std::optional<Names> lifted_;       ///< the units whose permits for a maintenance exist
   bool has_lasting_permits_ = false;  ///< for this configuration
   daemon::Timer review_;

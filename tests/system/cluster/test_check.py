@@ -243,7 +243,7 @@ class Running(ClusterTest):
 
         never = '<rsc_location id="no-probe" rsc="unit" resource-discovery="never"><rule id="r" score="-INFINITY">' \
                 '<expression id="e" attribute="#uname" operation="defined"/></rule></rsc_location>'
-        self.load(configuration(primitive("unit", "systemd:x"), never))
+        self.load(configuration(primitive("unit", "lsb:x"), never))
         self.assertIn("enabled-at-boot:unit", ids(check(self.node)))
 
     def test_a_user_learns_nothing_about_what_is_hidden(self):

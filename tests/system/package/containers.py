@@ -141,7 +141,6 @@ def take_over(site: rack.Rack) -> None:
     scenarios.expect(site.hub.output("curl --silent http://192.0.2.100:8080/"), "local", "the page")
     scenarios.expect(findings(first), {"single-link:"}, "the findings")
     second.run("docker update --restart always $(docker ps --all --quiet)")
-    assert "engine-autostart:app-compose" in findings(first)
     expect_exit(first, command, 0, "Turning off the autostart")
     scenarios.expect(engines.processes(first, SERVER), server, "the process after the repair")
 

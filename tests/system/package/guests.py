@@ -126,6 +126,7 @@ def migrate(site: rack.Rack) -> None:
     reader.type_example(site.nodes[0], "virtual-machines.md#move", names={"mail": "wiki"})
     expect_on(site, qemu("mail"), 2)
     expect_exit(site.nodes[0], f"systole move mail node1 {FORCED}", 0)
+    expect_exit(site.nodes[1], "virsh start mail", 1, "starts only where the cluster runs it")
     expect_on(site, qemu("mail"), 1)
     scenarios.expect(counts(site, "mail"), (3, 2), "the boots and shutdowns")
 
@@ -174,7 +175,6 @@ def newcomer(site: rack.Rack) -> None:
     first, second = site.nodes
     expect_exit(first, f"{ADD} mail --vm mail && systole move mail node1 {FORCED}", 0)
     second.run("virsh autostart mail")
-    assert "engine-autostart:mail-vm" in findings(first)
     expect_exit(first, f"systole cluster remove node2 {FORCED}", 0)
     second.run("virsh autostart mail && virsh start mail && virsh undefine wiki")
     process = engines.processes(first, qemu("mail"))

@@ -3,7 +3,7 @@
 from tests.harness import rack
 from tests.harness import systemd_machine as machines
 from tests.system.package import founding, scenarios
-from tests.system.package.cluster_commands import CREATE, FENCE, FORCED, expect_exit, findings
+from tests.system.package.cluster_commands import CREATE, FENCE, FORCED, expect_exit
 from tests.system.package.services import ADD, write_units
 
 APP = "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"
@@ -82,17 +82,15 @@ def maintenance(site: rack.Rack) -> None:
 
 
 def without_guard(site: rack.Rack) -> None:
-    """A service as release 0.4 has added it."""
+    """Somebody has got round the start condition, and then deleted it."""
     first, second = site.nodes
-    for node in site.nodes:
-        node.run("rm /etc/systemd/system/app.service.d/*guard* && systemctl daemon-reload && systemctl start app")
+    second.run("touch /run/systole-permit-1.app.service && systemctl start app && rm /run/systole-permit-1.app.service")
     await_status(first, "node2 runs app.service outside of the cluster")
     second.run("systemctl stop app")
     await_status(first, "outside of the cluster", is_shown=False)
-    assert "unit-not-guarded:app" in findings(first)
+    second.run("rm /etc/systemd/system*/app.service.d/*guard* && systemctl daemon-reload")
     expect_exit(second, "systole service guard app --yes && systemctl start app", 0)
     expect_running(site, "app", 1)
-    assert "unit-not-guarded:app" not in findings(first)
 
 
 def older_than_mount(site: rack.Rack) -> None:
@@ -121,7 +119,7 @@ def pulled_in(site: rack.Rack) -> None:
         expect_exit(second, "systemctl restart pool.target worker && ! mountpoint /srv", 0)
         expect_running(site, "worker", 1)
     second.run("rm -r /etc/systemd/system/srv.mount.d && systemctl daemon-reload")
-    assert "unit-not-guarded:pool" in findings(first)
+    machines.wait_until(second.root.file("/etc/systemd/system/srv.mount.d").exists, 90, "the mount has its start condition again")
 
 
 def host_programs(site: rack.Rack) -> None:

@@ -1,6 +1,5 @@
 """`systole service add` with units as Debian ships them, and with --check and --needs, on machines with systemd."""
 
-import json
 import time
 
 from tests.harness import rack
@@ -9,7 +8,7 @@ from tests.system.package import founding, scenarios
 from tests.system.package.cluster_commands import CREATE, FENCE, FORCED, expect_exit, findings
 
 ADD = f"systole service add {FORCED}"
-UNIT_RULES = ("enabled-at-boot", "started-by-unit", "mounted-at-boot", "umbrella-unit", "timeout-below-unit")
+UNIT_RULES = ("enabled-at-boot", "mounted-at-boot", "umbrella-unit", "timeout-below-unit")
 ADDRESS, ROUTER = f"{rack.NETWORK}.100", f"{rack.NETWORK}.1"
 # Longer than a node needs to count as isolated.
 ISOLATION_SECONDS = 25
@@ -37,16 +36,6 @@ def write_units(site: rack.Rack, units: dict[str, str]) -> None:
 def expect_unit_findings(node: machines.Machine, *expected: str) -> None:
     """Compares the findings of the rules about units."""
     scenarios.expect({each for each in findings(node) if each.startswith(UNIT_RULES)}, set(expected), "the findings")
-
-
-def apply_fixes(node: machines.Machine, *expected: str) -> None:
-    """Runs the commands of the findings about units, which must be these."""
-    report = json.loads(node.run("systole check --output-as=json", check=False).stdout)
-    found = [each for each in report["findings"] if each["id"] in UNIT_RULES]
-    scenarios.expect({each["id"] for each in found}, set(expected), "the findings")
-    for finding in found:
-        for command in finding["commands"]:
-            node.run(command)
 
 
 def umbrella(site: rack.Rack) -> None:
@@ -82,9 +71,6 @@ def triggers(site: rack.Rack) -> None:
         expect_exit(first, f"systole move app node{active.number} {FORCED}", 0)
         active.run("systemctl is-active app.timer && bash -c 'echo >/dev/tcp/127.0.0.1/7777'")
         expect_exit(standby, "systemctl is-active app app.socket app.timer", 3)
-    second.run("rm /etc/systemd/system/app.service.d/* && systemctl enable --now app.socket")
-    write_units(site, {"app.service": app + "TimeoutStopSec=900\n"})
-    apply_fixes(second, "started-by-unit", "timeout-below-unit")
     process = first.main_pid("app")
     first.run("systemctl enable app.socket")
     expect_exit(first, f"{ADD} app --unit app", 0, "app.socket is disabled on node1")

@@ -6,14 +6,12 @@
 #include "crmd/admin/cli/check/compare_nodes.h"
 #include "crmd/admin/machines/conf_rollout.h"
 #include "crmd/admin/machines/running_cluster.h"
-#include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/machines/unit_containers.h"
 #include "crmd/admin/machines/watched_paths.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/needed_files.h"
 #include "crmd/survey/request.h"
 #include "lib/base/strings.h"
-#include "lib/model/agent_traits.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::check_command {
@@ -41,30 +39,14 @@ base::Result<void> ask_agents(machines::Machine& node, const NodeQuestions& ques
   return {};
 }
 
-machines::UnitNames parts_without_condition(machines::UnitSurvey& survey, const std::string& name,
-                                            const machines::UnitNames& mounts) {
-  machines::UnitNames parts = machines::parts_pulled_in(survey, name, mounts);
-  parts.insert(name);
-  std::erase_if(parts, [&](const std::string& part) {
-    const machines::Unit& unit = survey.show(part);
-    return unit.value("LoadState") != "loaded" || machines::has_condition(unit);
-  });
-  return parts;
-}
-
 base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& questions,
                              NodeAnswers& answers) {
   const auto is_unit = [](const machines::AgentRequest& request) {
     return request.agent.standard == "systemd" || request.agent.standard == "service";
   };
   machines::UnitNames managed;
-  machines::UnitNames mounts;
   for (const machines::AgentRequest& request : questions.agents) {
     if (is_unit(request)) managed.insert(ocf::unit_name(request.agent.type));
-    const auto directory = request.parameters.find("directory");
-    if (model::traits_of(request.agent).is_mount_agent() && directory != request.parameters.end() &&
-        !questions.cloned.contains(request.resource))
-      mounts.insert(ocf::mount_unit(directory->second));
   }
   machines::UnitSurvey survey(node, std::move(managed));
   for (const machines::AgentRequest& request : questions.agents) {
@@ -76,11 +58,7 @@ base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& quest
     if (!is_unit(request)) continue;
     auto report = survey.report(ocf::unit_name(request.agent.type));
     if (!report) return report.error();
-    if (is_cloned) report->starters.clear();
     answers.units.emplace(request.resource, *std::move(report));
-    if (is_cloned || request.agent.standard != "systemd") continue;
-    answers.without_condition[request.resource] =
-        parts_without_condition(survey, ocf::unit_name(request.agent.type), mounts);
   }
   return {};
 }

@@ -159,9 +159,14 @@ Findings find_enabled_units(const Facts& facts) {
   Findings findings;
   for (const policy::RscId id : facts.primitives) {
     const std::string resource(facts.status.resource(id).base_id);
+    // Such a unit has a start condition, except on a remote node.
+    const bool is_guarded =
+        !policy::clone_of(facts.status, id) &&
+        ocf::resolved_standard(agent_name(facts.status.resource(id))) == "systemd";
     const auto here = facts.enabled_units.find(resource);
-    std::string node = here == facts.enabled_units.end() ? "" : "this node";
+    std::string node = is_guarded || here == facts.enabled_units.end() ? "" : "this node";
     for (const auto& [name, answers] : facts.standby) {
+      if (is_guarded && !is_remote_node(facts, name)) continue;
       const auto report = answers.agents.find(resource);
       if (node.empty() && report != answers.agents.end() && report->second.is_enabled) node = name;
     }

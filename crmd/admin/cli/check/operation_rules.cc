@@ -150,6 +150,8 @@ Milliseconds needed_by_unit(const Facts& facts, std::string_view resource,
   Milliseconds longest{};
   for (const auto& [node, answers] : facts.standby) {
     const auto report = answers.units.find(std::string(resource));
+    // The cluster extends the timeouts by itself on the other nodes.
+    if (!is_remote_node(facts, node)) continue;
     // If the unit has no limit, any timeout is the administrator's choice.
     if (report == answers.units.end() || report->second.unit.has_unlimited(operation)) continue;
     longest = std::max(longest, report->second.unit.needed_timeout(operation).value_or(longest));

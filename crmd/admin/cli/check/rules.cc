@@ -1,6 +1,7 @@
 #include "crmd/admin/cli/check/rules.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 
 #include "lib/base/strings.h"
@@ -59,10 +60,12 @@ std::optional<Finding> finding_of(const policy::view::Problem& problem, const Fi
 }  // namespace
 
 base::Result<std::vector<Suppression>> parse_suppressions(std::string_view text) {
+  // Scripts and configurations may still name the rules that release 0.6 had.
+  constexpr std::array<std::string_view, 2> kFormerRules = {"started-by-unit", "unit-not-guarded"};
   std::vector<Suppression> suppressions;
   for (const std::string_view word : base::split(text, ", \t\n")) {
     const std::string_view id = word.substr(0, word.find(':'));
-    if (health::find_row(id) == nullptr) {
+    if (health::find_row(id) == nullptr && std::ranges::count(kFormerRules, id) == 0) {
       std::vector<std::string> ids;
       for (const Row& row : health::table()) ids.emplace_back(row.id);
       std::sort(ids.begin(), ids.end());

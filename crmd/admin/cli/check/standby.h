@@ -33,6 +33,9 @@ struct NodeQuestions {
 /// By node name. A node is asked about the resources that no location constraint keeps from it.
 std::map<std::string, NodeQuestions> standby_questions(const Facts& facts);
 
+/// No observer runs on a remote node, so its units get no start condition and no longer timeouts.
+bool is_remote_node(const Facts& facts, const std::string& name);
+
 struct NodeAnswers {
   std::map<std::string, machines::AgentReport> agents{};  ///< by resource
   /// The paths that it needs beyond those that the observer finds, and those of them that it has.
@@ -42,7 +45,6 @@ struct NodeAnswers {
   std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
   std::map<std::string, machines::UnitReport> units{};  ///< by resource
   std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource
-  std::map<std::string, machines::UnitNames> without_condition{};        ///< by resource
   std::map<std::string, std::vector<services::Autostart>> autostarts{};  ///< by resource
   std::set<std::string> container_units{};  ///< resources whose containers Docker can restart
 };

@@ -4,7 +4,6 @@
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "policy/status/node_named.h"
-#include "policy/status/queries.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -22,35 +21,12 @@ void merge_finding(Finding finding, Findings& findings) {
   }
 }
 
-Finding starter_finding(const std::string& resource, const std::string& node,
-                        const std::string& unit, const machines::Starter& starter) {
-  using base::cat;
-  using base::shell_quote;
-  Finding finding{
-      .subject = resource,
-      .problem = cat("On ", node, ", ", starter.unit, " can start ", unit, " without the cluster."),
-      .consequence = "The service can run on two nodes at once.",
-      .fix = cat("On every node, ", machines::advice_on_dependent(starter.unit), ".")};
-  if (starter.kind == machines::Starter::Kind::kDependent) return finding;
-  finding.fix = cat("Disable ", starter.unit, " on every node.");
-  const std::string other = shell_quote(starter.unit);
-  if (starter.kind == machines::Starter::Kind::kTrigger) {
-    finding.fix += " Let it start and stop with the service.";
-    const machines::TriggerDropIn file = machines::trigger_drop_in(unit, starter.unit);
-    std::string print = "printf '%s\\n'";
-    for (const std::string_view line : base::split(file.content, "\n")) {
-      print += " " + shell_quote(line);
-    }
-    finding.commands = {cat(print, " | install -D -m 644 /dev/stdin ", shell_quote(file.path))};
-  }
-  finding.commands.push_back("systemctl disable " + other);
-  if (starter.parts.size() > 1) return finding;
-  finding.commands.push_back(
-      cat("systemctl is-active ", shell_quote(unit), " || systemctl stop ", other));
-  return finding;
-}
-
 }  // namespace
+
+bool is_remote_node(const Facts& facts, const std::string& name) {
+  const auto node = policy::node_named(facts.status, name);
+  return node && facts.status.node(*node).is_remote_kind();
+}
 
 Findings find_umbrella_units(const Facts& facts) {
   Findings findings;
@@ -64,39 +40,6 @@ Findings find_umbrella_units(const Facts& facts) {
            .consequence = "The cluster does not notice when the service fails.",
            .fix = base::cat("Manage ", base::join(report.real_units, " and "), " instead.")},
           findings);
-    }
-  }
-  return findings;
-}
-
-Findings find_other_starters(const Facts& facts) {
-  Findings findings;
-  for (const auto& [node, answers] : facts.standby) {
-    for (const auto& [resource, report] : answers.units) {
-      for (const machines::Starter& starter : report.starters) {
-        merge_finding(starter_finding(resource, node, report.unit.id(), starter), findings);
-      }
-    }
-  }
-  return findings;
-}
-
-Findings find_units_without_condition(const Facts& facts) {
-  const policy::Status& status = facts.status;
-  Findings findings;
-  for (const auto& [node, answers] : facts.standby) {
-    const auto host = policy::node_named(status, node);
-    if (!host || status.node(*host).is_remote_kind()) continue;
-    for (const auto& [resource, units] : answers.without_condition) {
-      const auto id = policy::find_resource(status, resource);
-      if (!id || units.empty()) continue;
-      const std::string service(status.resource(policy::top_of(status, *id)).id);
-      merge_finding({.subject = service,
-                     .problem = base::cat(*units.begin(), " has no start condition on ", node, "."),
-                     .consequence = "A 'systemctl restart' on a standby runs the service twice.",
-                     .fix = "Add the start condition. This restarts nothing.",
-                     .commands = {"systole service guard " + base::shell_quote(service)}},
-                    findings);
     }
   }
   return findings;

@@ -5,6 +5,7 @@
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/service_change.h"
 #include "crmd/admin/services/stopping.h"
+#include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::service_command {
@@ -139,6 +140,8 @@ base::Result<int> add_start_conditions(cli::Call& call, change::Application& app
                                          " only while the cluster runs ", name, " there."));
     machines::append(plan->steps[change::Phase::kPreparation],
                      machines::condition_steps(node, *missing, {}));
+    // The observer then reads the triggers and the limits of the units again.
+    if (!call.has(change::kDryRun)) return node.execute({{observer::program_path(), "refresh"}});
     return {};
   });
   plan->has_work = !edit.nodes().unreachable().empty();

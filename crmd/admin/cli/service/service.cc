@@ -73,13 +73,12 @@ constexpr std::string_view kRemoveHelp =
     "The exit status and the JSON are those of 'systole apply'.";
 
 constexpr std::string_view kConditionHelp =
-    "A unit with a start condition starts only where the cluster runs it, or in maintenance. This "
-    "action "
-    "adds\n"
-    "the start conditions to a service that lacks them, without a restart.\n"
+    "A unit with a start condition starts only where the cluster runs it, or in maintenance. The\n"
+    "cluster keeps these conditions by itself, and looks at the units every five minutes. This\n"
+    "action does that at once, without a restart.\n"
     "\n"
     "Example:\n"
-    "  Add them to a service that was configured with crmsh:\n"
+    "  Update the conditions after a unit has got a socket:\n"
     "    systole service guard web\n"
     "\n"
     "The exit status and the JSON are those of 'systole apply'.";

@@ -437,10 +437,12 @@ TEST_F(CyrusRule, IsSilent_WithTheOptionOrForOtherMounts) {
 }
 
 TEST_F(Rules, EnabledAtBoot) {
-  resources = primitive("web", "systemd:nginx");
+  resources = primitive("web", "lsb:nginx");
   EXPECT_EQ(found(), "");
   enabled_units = {{"web", "nginx.service"}};
   EXPECT_EQ(found(), "enabled-at-boot:web");
+  resources = primitive("web", "systemd:nginx");
+  EXPECT_EQ(found(), "") << "its start condition holds at boot too";
 }
 
 TEST_F(Rules, Maintenance_OfClusterNodeAndResource) {
