@@ -20,6 +20,7 @@ enum class Exit {
   kNotRunning = 7,
   kPromoted = 8,
   kFailedPromoted = 9,
+  kDegraded = 190,  ///< it runs, and the status reports the reason
 };
 
 /// The result of an action. The default is success.

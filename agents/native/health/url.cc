@@ -1,19 +1,18 @@
 // ocf:systole:url: fails when a service on this node no longer answers.
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
+#include <ctime>
 
-#include "agents/command/check_result.h"
 #include "agents/command/shell.h"
 #include "agents/command/state_file.h"
 #include "agents/native/common/agent.h"
 #include "agents/native/common/small_file.h"
 #include "agents/native/health/accept_queue.h"
+#include "agents/native/health/activity.h"
 #include "agents/native/health/attempt.h"
+#include "agents/native/health/cluster_memory.h"
 #include "lib/base/log.h"
-#include "lib/model/start_condition.h"
 #include "lib/netlink/route_events.h"
 
 namespace systole::health {
@@ -29,6 +28,9 @@ using native::Type;
 
 constexpr std::string_view kName = "url";
 constexpr base::Milliseconds kStartPause{500};
+constexpr base::Milliseconds kBetweenSamples{2000};
+constexpr base::Milliseconds kSlowestAnswer{30000};
+constexpr base::Milliseconds kSlowStart{45000};
 
 constexpr std::array kParameters = {
     Parameter{.name = "url",
@@ -51,11 +53,16 @@ constexpr std::array kParameters = {
               .default_value = "3",
               .minimum = 1,
               .summary = "Failed requests in a row before the monitor fails"},
+    Parameter{.name = "unavailable",
+              .type = Type::kDuration,
+              .default_value = "5min",
+              .summary = "Time for which HTTP status 503 is only reported",
+              .description = "A maintenance page has this status."},
     Parameter{.name = "units",
               .summary = "Units of the service, separated by spaces",
               .description =
-                  "The start no longer waits for an answer when one of them has ended after "
-                  "the cluster has started it."}};
+                  "A start gets more time while they use the processor or the disk. The check "
+                  "does not fail while one of them is stopped."}};
 
 struct Request {
   Target target;
@@ -101,36 +108,144 @@ Outcome failure(const Call& call, const lvs::Verdict& verdict) {
           base::cat("The check of ", url.substr(0, url.find('?')), " failed: ", verdict.reason)};
 }
 
-/// The recovery of a unit that has crashed must wait for our start, so the start must end then.
-bool has_ended_unit(const Call& call, command::Shell& shell) {
-  return std::ranges::any_of(base::split(call.text("units"), " "), [&](std::string_view unit) {
-    // Other tools can take a unit out of the group, or put it after the check.
-    const std::string drop_in = base::cat("/run/systemd/system/", unit, ".d/", model::kStartDropIn);
-    if (access(drop_in.c_str(), F_OK) != 0) return false;
-    const std::string state =
-        shell.run_program({"/bin/systemctl", "is-active", "--", std::string(unit)}).summary;
-    return state == "failed" || state == "inactive";
-  });
-}
-
 Outcome validate(const Call& call) {
   const auto request = read_request(call);
   return request ? Outcome{} : native::misconfigured(request.error());
 }
 
-Outcome start(const Call& call) {
+Outcome try_once(const Call& call) {
   const auto request = read_request(call);
   if (!request) return native::misconfigured(request.error());
-  const auto last = std::chrono::steady_clock::now() + call.timeout() - 3 * request->timeout;
-  command::Shell shell(call);
-  for (auto verdict = ask(*request); verdict.outcome == lvs::Outcome::kFailed;
-       verdict = ask(*request)) {
-    if (std::chrono::steady_clock::now() > last || has_ended_unit(call, shell) ||
-        !shell.pause(kStartPause)) {
-      return failure(call, verdict);
+  const lvs::Verdict verdict = ask(*request);
+  return verdict.outcome == lvs::Outcome::kFailed ? failure(call, verdict) : Outcome{};
+}
+
+base::Milliseconds now() {
+  return std::chrono::duration_cast<base::Milliseconds>(
+      std::chrono::steady_clock::now().time_since_epoch());
+}
+
+/// The requests of one start or monitor.
+class Checker {
+ public:
+  Checker(const Call& call, Request request)
+      : call_(call),
+        request_(std::move(request)),
+        last_(now() + call.timeout() - 3 * request_.timeout),
+        shell_(call),
+        memory_(call, shell_) {}
+
+  /// Waits for the first answer. If waiting longer is better than a failure, the monitor goes on
+  /// with that, because a stop, a move and a recovery must wait for the start.
+  Outcome start() {
+    const std::int64_t begun = std::time(nullptr);
+    const std::optional<base::Milliseconds> remembered = memory_.read();
+    const base::Milliseconds configured = call_.timeout() - 3 * request_.timeout;
+    course_ = {.phase = remembered ? Course::Phase::kStarting : Course::Phase::kUnproven,
+               .since = last_ - configured,
+               .limit = std::max(configured, remembered.value_or(configured))};
+    const base::Milliseconds first = course_.since;
+    lvs::Verdict verdict = ask(request_);
+    for (; verdict.outcome == lvs::Outcome::kFailed; verdict = ask(request_)) {
+      const bool is_last = now() >= last_;
+      if (is_last || now() >= std::max(first, course_.sampled_at) + kBetweenSamples) {
+        const FailedRequest failed = examine(verdict);
+        if (note_failure(course_, failed, tolerance()) == Reaction::kFail) return give_up(verdict);
+        if (is_last || failed.activity.has_stopped_unit || memory_.has_failure_after(begun)) break;
+      }
+      if (!shell_.pause(kStartPause)) break;
     }
+    if (verdict.outcome == lvs::Outcome::kPassed) note_pass();
+    const auto stored = native::replace_file(path(), to_text(course_));
+    return native::outcome_of(stored ? command::write_state(call_, kName, State::kStarted)
+                                     : stored);
   }
-  return native::outcome_of(command::write_state(call, kName, State::kStarted));
+
+  Outcome monitor() {
+    const std::optional<Course> stored = parse_course(native::read_file(path()).value_or(""));
+    course_ = stored.value_or(Course());
+    const Outcome outcome = ask_until_decided();
+    // A check that an earlier release has started has no record, and has passed.
+    if (!stored && outcome.ok()) memory_.write({});
+    const bool is_stored = course_ == stored || native::replace_file(path(), to_text(course_)).ok();
+    // If the count cannot be kept, a tolerated failure could stay hidden for ever.
+    if (!is_stored && course_.failures > 0 && course_.phase != Course::Phase::kUnproven)
+      return {Exit::kGeneric, outcome.reason};
+    // The result of a probe stays on record until the next restart.
+    return outcome.ok() || (outcome.exit == Exit::kDegraded && call_.is_probe()) ? Outcome{}
+                                                                                 : outcome;
+  }
+
+ private:
+  std::string path() const { return call_.state_file("result"); }
+  Tolerance tolerance() const { return {call_.integer("fall"), call_.duration("unavailable")}; }
+
+  FailedRequest examine(const lvs::Verdict& verdict) {
+    const Activity activity = read_activity(shell_, call_.text("units"), course_.since);
+    return {now(), verdict.reason == "HTTP status 503", activity};
+  }
+
+  void note_pass() {
+    if (course_.phase != Course::Phase::kAnswering) {
+      const base::Milliseconds time = now() - course_.since;
+      // A slow service will probably be slow again.
+      memory_.write(time > kSlowStart ? doubled_limit(time) : base::Milliseconds());
+    }
+    course_ = after_pass(course_, now());
+  }
+
+  Outcome give_up(const lvs::Verdict& verdict) {
+    if (course_.phase == Course::Phase::kStarting) memory_.write(doubled_limit(course_.limit));
+    return failure(call_, verdict);
+  }
+
+  /// On a busy machine, a restart would only add to the load.
+  bool answers_slowly() const {
+    Request patient = request_;
+    patient.timeout = std::min(kSlowestAnswer, last_ - now());
+    return is_working(course_, now()) && patient.timeout > request_.timeout &&
+           patient.target.protocol != Protocol::kTcp &&
+           ask(patient).outcome == lvs::Outcome::kPassed;
+  }
+
+  /// A tolerated failure is a success with a reason.
+  Outcome ask_until_decided() {
+    while (true) {
+      const base::Milliseconds begun = now();
+      const lvs::Verdict verdict = ask(request_);
+      if (verdict.outcome == lvs::Outcome::kPassed) break;
+      const bool has_failed = verdict.outcome == lvs::Outcome::kFailed;
+      const bool hangs = has_failed && now() - begun > request_.timeout * 9 / 10;
+      const Reaction reaction =
+          has_failed ? note_failure(course_, examine(verdict), tolerance()) : Reaction::kNone;
+      if (reaction == Reaction::kFail && hangs && answers_slowly()) break;
+      if (reaction == Reaction::kFail) return give_up(verdict);
+      const std::string reason = failure(call_, verdict).reason;
+      if (reaction == Reaction::kReport) {
+        return {Exit::kDegraded, reason + (course_.phase == Course::Phase::kUnproven
+                                               ? "; it has never passed, so it restarts nothing"
+                                               : "; the service gets more time")};
+      }
+      base::log(base::LogLevel::kWarning, reason, ", ignoring");
+      // Only a slow failure is repeated at once. A refusal may come from a short restart, or from a
+      // crash whose recovery waits for this monitor.
+      if (!hangs || course_.failures == 0 || now() > last_) return {Exit::kSuccess, reason};
+    }
+    note_pass();
+    return {};
+  }
+
+  const Call& call_;
+  const Request request_;
+  const base::Milliseconds last_;  ///< no request begins later
+  command::Shell shell_;
+  ClusterMemory memory_;
+  Course course_;
+};
+
+Outcome start(const Call& call) {
+  const auto request = read_request(call);
+  return request ? Checker(call, *request).start() : native::misconfigured(request.error());
 }
 
 Outcome stop(const Call& call) {
@@ -138,39 +253,15 @@ Outcome stop(const Call& call) {
   return native::outcome_of(removed ? command::write_state(call, kName, State::kStopped) : removed);
 }
 
-/// Fails if `verdict` is the last of `fall` failures in a row.
-Outcome count(const Call& call, const lvs::Verdict& verdict) {
-  const bool passed = verdict.outcome == lvs::Outcome::kPassed;
-  if (verdict.outcome != lvs::Outcome::kInconclusive) {
-    const std::string path = call.state_file("result");
-    const auto before = command::read_check_result(path).value_or(command::CheckResult());
-    const auto result = before.after(passed, passed ? 1 : call.integer("fall"));
-    // If the count cannot be kept, a tolerated failure could stay hidden for ever.
-    const bool is_counted = result == before || command::write_check_result(path, result).ok();
-    if (!passed && (!result.passed || !is_counted)) return failure(call, verdict);
-  }
-  if (!passed) base::log(base::LogLevel::kWarning, failure(call, verdict).reason, ", ignoring");
-  return {};
-}
-
 Outcome monitor(const Call& call) {
-  using Clock = std::chrono::steady_clock;
   if (command::read_state(call, kName).value_or(State::kStarted) == State::kStopped) {
+    command::Shell shell(call);
+    ClusterMemory(call, shell).copy_to_this_node();
     return {Exit::kNotRunning};
   }
   const auto request = read_request(call);
   if (!request) return {Exit::kGeneric, request.error().message};
-  const auto last = Clock::now() + call.timeout() - 3 * request->timeout;
-  while (true) {
-    const auto begun = Clock::now();
-    const lvs::Verdict verdict = ask(*request);
-    Outcome outcome = count(call, verdict);
-    // Only a slow failure is repeated at once. A refusal may come from a short restart, or from a
-    // crash whose recovery waits for this monitor.
-    const bool hangs = verdict.outcome == lvs::Outcome::kFailed &&
-                       Clock::now() - begun > request->timeout * 9 / 10;
-    if (!outcome.ok() || !hangs || Clock::now() > last) return outcome;
-  }
+  return Checker(call, *request).monitor();
 }
 
 constexpr std::array kActions = {
@@ -181,12 +272,14 @@ constexpr std::array kActions = {
            .timeout = "60s",
            .interval = "5s",
            .depth = "0"},
-    Action{"validate-all", validate}};
+    Action{"validate-all", validate}, Action{"try", try_once}};
 
 constexpr native::Agent kAgent{
     kName, "Checks that a service answers",
     "Sends a request to a service on this node at each monitor. The start waits for the first "
-    "answer. Set the meta attribute container to the resource that a failure should restart.",
+    "answer. In a group, a failure restarts the last program before the check, and a second one "
+    "all programs. Elsewhere, set the meta attribute container to the resource to restart. A check "
+    "that has never passed only reports. The action try sends one request.",
     kParameters, kActions};
 
 }  // namespace

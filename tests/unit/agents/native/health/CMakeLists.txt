@@ -1,1 +1,1 @@
-systole_test(agents_native_health_test SOURCES health_test.cc DEPS agents_native_health)
+systole_test(agents_native_health_test SOURCES course_test.cc health_test.cc DEPS agents_native_health)
