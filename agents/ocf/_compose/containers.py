@@ -83,6 +83,11 @@ class Container:
         start, end = (datetime.datetime.fromisoformat(self.state[key][:19]) for key in ("StartedAt", "FinishedAt"))
         return (end - start).total_seconds()
 
+    def up_seconds(self) -> float:
+        """The time since its last start."""
+        start = datetime.datetime.fromisoformat(self.state["StartedAt"][:19] + "+00:00")
+        return time.time() - start.timestamp()
+
     def has_health(self, status: str) -> bool:
         """Whether it runs, and its health check has this status."""
         return self.is_running and (self.state.get("Health") or {}).get("Status") == status

@@ -3,6 +3,7 @@
 The directory of each volume in Docker's data-root becomes a link into the store. An override file with bind mounts would work
 only for the agent, and the user's own "docker compose up" would return to the outdated volumes of the node."""
 
+import contextlib
 import dataclasses
 import itertools
 import json
@@ -10,17 +11,20 @@ import os
 import re
 import shutil
 import urllib.parse
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from pathlib import Path
 
 from _compose import protection
-from _compose.containers import Container, Failure, run, seconds_left
+from _compose.containers import Container, Failure, own_containers, run, seconds_left
 
 PARAMETER = os.environ.get("OCF_RESKEY_volumes", "")
 STORE = Path(PARAMETER)
 # The project has run on the store, so a node's leftover volume never replaces what is there.
 IN_USE = ".in-use-1"
 DRAFTS = ".unfinished-1"
+SETTLING_SECONDS = 60
+# The copy must end within a monitor's timeout.
+LARGEST_ADOPTION = 256 * 2**20
 
 
 def in_store(*names: str) -> Path:
@@ -167,6 +171,41 @@ def move_to_store(containers: list[Container], declared: Collection[str]) -> Non
     protection.protect(STORE)
     for each in volumes:
         link(each)
+
+
+def unlinked_volumes(containers: list[Container]) -> list[Volume]:
+    """The project's volumes that a manual `up` has created on this node, and that running containers use."""
+    running = [each for each in containers if each.is_running]
+    names = {mount["Name"] for each in running for mount in each.mounts
+             if mount.get("Name") and not os.path.islink(mount.get("Source", ""))}
+    # The project goes on running while Docker does not answer.
+    with contextlib.suppress(Failure):
+        if names:
+            label = f"label=com.docker.compose.project={running[0].label('project')}"
+            declared = names.intersection(run("docker", "volume", "ls", "--quiet", "--filter", label).split())
+            return [each for each in find_volumes(running, declared) if not each.path.is_symlink()]
+    return []
+
+
+def adopt_new_volumes(containers: list[Container], is_managed: Callable[[], bool]) -> str:
+    """Moves the unlinked volumes to the store, and restarts only their containers. Returns why that needs a person."""
+    new = unlinked_volumes(containers)
+    paths = {str(each.path) for each in new}
+    users = [each for each in containers if each.is_running and any(mount.get("Source") in paths for mount in each.mounts)]
+    # A database that is stopped while it creates its files may never start again.
+    if not users or any(each.label("oneoff") == "True" or each.has_health("starting") or each.up_seconds() < SETTLING_SECONDS
+                        for each in users) or not is_managed():
+        return ""
+    size = int(run("du", "--summarize", "--total", "--bytes", "--", *paths).splitlines()[-1].split()[0])
+    if size > LARGEST_ADOPTION or any(each.grace_seconds > seconds_left(0.6) for each in users):
+        return f"the volume {new[0].title} is only on this node; to move it to the service's disk, run systole restart"
+    try:
+        run("docker", "stop", *(each.hash for each in users), seconds=seconds_left(0.5))
+        keep_replacements(users)
+        move_to_store(own_containers(), [each.key for each in new])
+    finally:
+        run("docker", "start", *(each.hash for each in users), seconds=seconds_left(0))
+    return ""
 
 
 def discard() -> None:

@@ -323,6 +323,20 @@ def replaced_volume(site: rack.Rack) -> None:
     expect_exit(second, f"{agent} stop && cat /srv/store/*declared/log /srv/store/*.replaced/log", 0, "newest\nlocal\nmoved")
 
 
+def volume_of_a_manual_start(site: rack.Rack) -> None:
+    """The monitor moves it to the disk, so it does not wait for the next restart."""
+    second = site.nodes[1]
+    agent = "OCF_RESKEY_volumes=/srv/store " + AGENT.replace("20000", "300000").replace(FILE, "/srv/early/compose.yml")
+    expect_exit(second, f"{agent} start && cd /srv/early && docker-compose down && docker-compose up -d", 0)
+    store(second, "early", "/declared/log", "manual")
+    monitor = f"OCF_RESKEY_CRM_meta_interval=10000 {agent} monitor"
+    expect_exit(second, f"{monitor} && cat /srv/store/*declared/log", 0, "newest")
+    expect_exit(second, f"sleep 61 && {monitor}", 0)
+    store(second, "early", "/declared/log", "later")
+    scenarios.expect(second.output("cat /srv/store/*declared/log"), "manual\nlater", "the file in the store")
+    expect_exit(second, f"{agent} stop", 0)
+
+
 def other_files(site: rack.Rack) -> None:
     """The cluster runs the files that Compose reads in the directory, and compares those that they include."""
     first, second = site.nodes
@@ -392,5 +406,5 @@ def run_projects(lab: scenarios.Lab) -> None:
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
         for part in (set_up, without_engine, objections, take_over, failures, side_faults, unmanaged, housekeeping, power,
                      other_files, hidden_programs, on_mount, different_containers, volumes, volumes_of_release_5,
-                     replaced_volume):
+                     replaced_volume, volume_of_a_manual_start):
             part(site)
