@@ -43,7 +43,8 @@ const Names& resource_meta_names() {
       "failure-policy fence-answer-time fence-login-budget fence-power-off-time fence-sessions "
       "globally-unique interleave "
       "is-managed maintenance master-max master-node-max migration-threshold multiple-active "
-      "notify ordered priority promotable promoted-max promoted-node-max provides remote-addr "
+      "notify optional ordered priority promotable promoted-max promoted-node-max provides "
+      "remote-addr "
       "remote-allow-migrate remote-connect-timeout remote-node remote-port requires "
       "resource-stickiness restart-type stateless target-role writes-only-to-mirror");
   return kNames;

@@ -58,7 +58,7 @@ std::string down_text(const Resource& resource) {
   }
 }
 
-/// The ban stays until it expires if the node that ran the command has died.
+/// The controllers cannot tell whether a command of an earlier release or of another machine runs.
 std::string temporary_ban_advice(const View& view, const Resource* resource) {
   while (!resource->has_temporary_ban && resource->parent)
     resource = &view.resources[*resource->parent];
@@ -181,6 +181,7 @@ Found find_unstopped_resource(const View& view, const Resource& resource) {
 }
 
 Found find_failed_operation(const View& view, const Failure& failure) {
+  if (failure.is_over) return {};
   std::string operation = failure.operation;
   if (failure.interval.count() != 0) {
     operation += cat(" (every ", policy::render::seconds_text(failure.interval.count()), ")");
@@ -196,7 +197,7 @@ Found find_failed_operation(const View& view, const Failure& failure) {
       .resource = failure.resource,
       .node = failure.node,
       .since = failure.time};
-  // A failure keeps the cluster degraded after its resource has recovered.
+  // A recent failure keeps the cluster degraded after its resource has recovered.
   const auto recovered = std::ranges::find_if(view.resources, [&](const Resource& each) {
     return (each.id == failure.resource || each.configured_id == failure.resource) &&
            each.state == ResourceState::kRunning;

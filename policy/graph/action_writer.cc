@@ -5,6 +5,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/model/failure_policy.h"
+#include "lib/model/optional_member.h"
 #include "policy/digest/digest.h"
 #include "policy/ordering/inputs.h"
 #include "policy/status/history_keys.h"
@@ -278,6 +279,8 @@ class ActionWriter::Attributes {
     if (is_retried(status_.resource(*action_.resource))) {
       add(model::kFailurePolicyParameter, model::kRetryPolicy);
     }
+    if (is_optional_member(status_.resource(*action_.resource)))
+      add(model::kOptionalParameter, "true");
     for (const model::NameValue& entry : meta) {
       if (entry.name == "interval") {
         if (action_.key.interval_ms > 0) {

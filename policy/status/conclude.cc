@@ -2,6 +2,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
+#include "policy/status/health_checks.h"
 #include "policy/status/history_entry.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
@@ -78,8 +79,9 @@ void restart_container(HistoryEntry& entry, bool active) {
   fail(rsc);
   if (rsc.launcher) {
     // Where a bundle's container runs may not be known yet; the actions stage stops it everywhere.
-    entry.status.demands.push_back(
-        {Demand::Kind::kStop, *rsc.launcher, entry.node, "stop", 0, "container"});
+    entry.status.demands.push_back({Demand::Kind::kStop,
+                                    restarted_for(entry.status, entry.id, entry.node), entry.node,
+                                    "stop", 0, "container"});
   } else if (active) {
     demand(entry, Demand::Kind::kStop, entry.id, "stop");
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "policy/status/fail_counts.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
 
@@ -17,16 +18,47 @@ bool has_operation_since(const Resource& service, const FailedOperation& failure
   });
 }
 
+std::vector<RscId> checked_programs(const Status& status, RscId id) {
+  using model::AgentRole;
+  const Resource& check = status.resource(id);
+  std::vector<RscId> programs;
+  if (!model::traits_of(check.agent).is(AgentRole::kCheck) || !check.parent ||
+      !status.resource(*check.parent).is_group())
+    return programs;
+  for (const RscId member : status.resource(*check.parent).children) {
+    if (member == id) break;
+    const model::AgentTraits traits = model::traits_of(status.resource(member).agent);
+    if (!traits.is(AgentRole::kCheck) && !traits.is(AgentRole::kAddress) &&
+        !traits.is(AgentRole::kMount) && !traits.is(AgentRole::kVolume))
+      programs.push_back(member);
+  }
+  return programs;
+}
+
 }  // namespace
+
+std::optional<RscId> first_checked_program(const Status& status, RscId check) {
+  const std::vector<RscId> programs = checked_programs(status, check);
+  return programs.empty() ? std::nullopt : std::optional(programs.front());
+}
+
+RscId restarted_for(const Status& status, RscId failed, NodeId node) {
+  const RscId launcher = status.resource(failed).launcher.value_or(failed);
+  const std::vector<RscId> programs = checked_programs(status, failed);
+  const bool is_first = !programs.empty() &&
+                        status.resource(launcher).parent == status.resource(failed).parent &&
+                        recorded_fail_count(status, failed, node).count.value() <= 1;
+  return is_first ? programs.back() : launcher;
+}
 
 void keep_restarts_of_checked_services(Status& status) {
   for (const FailedOperation& failure : status.failures) {
     const Resource& check = status.resource(failure.resource);
     if (!check.launcher || !is_health_check(check) || check.failure_ignored ||
-        is_active_on(check, failure.node)) {
+        failure.rc == rc::kDegraded || is_active_on(check, failure.node)) {
       continue;
     }
-    const RscId id = *check.launcher;
+    const RscId id = restarted_for(status, failure.resource, failure.node);
     const Resource& service = status.resource(id);
     if (!is_active_on(service, failure.node) || has_operation_since(service, failure)) continue;
     status.demands.push_back({Demand::Kind::kStop, id, failure.node, "stop", 0, "container"});

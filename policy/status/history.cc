@@ -56,7 +56,7 @@ void read_doubt(HistoryEntry& entry) {
   Node& node = entry.at();
   const bool unchanged =
       !rsc.removed && rsc.agent == entry.record.agent && rsc.executor_name() == entry.record.id;
-  if (node.online && !node.unclean && unchanged && !rsc.launcher) {
+  if (node.online && !node.unclean && unchanged && (!rsc.launcher || is_health_check(rsc))) {
     node.doubted.push_back(entry.record.id);
   } else {
     const bool promoted =

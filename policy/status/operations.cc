@@ -160,6 +160,10 @@ void apply_masked(HistoryEntry& entry, Outcome& outcome) {
 void apply_final(HistoryEntry& entry, Outcome& outcome) {
   OnFail on_fail = on_fail_of(entry.status, entry.id, outcome.op.operation, outcome.op.interval_ms);
   const bool is_stop = outcome.op.operation == "stop";
+  // Any other result may only mean that the agent cannot reach its provider.
+  if (on_fail == OnFail::kIgnore && outcome.op.interval_ms > 0 && outcome.rc == rc::kNotRunning &&
+      is_optional_member(entry.resource()))
+    on_fail = OnFail::kRestart;
   // Agents also report a missing interface or mount as a permanent error.
   const bool may_ban = is_stop || !is_retried(entry.resource());
   if (outcome.status == op_status::kNotInstalled) {
@@ -183,7 +187,8 @@ void apply_final(HistoryEntry& entry, Outcome& outcome) {
     Outcome expected = outcome;
     expected.rc = outcome.expected;
     apply_success(entry, expected);
-    entry.resource().failure_ignored = true;
+    // The flag turns the pauses between the starts off.
+    if (!is_optional_member(entry.resource())) entry.resource().failure_ignored = true;
     record(entry, outcome, Meaning::kIgnored);
     entry.on_fail = std::max(entry.on_fail, on_fail);
     return;

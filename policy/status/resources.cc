@@ -216,9 +216,10 @@ void read_implied_nodes(Status& status) {
 void link_launchers(Status& status) {
   for (std::size_t i = 0; i < status.resources.size(); ++i) {
     const RscId id(static_cast<std::uint32_t>(i));
+    if (!status.resource(id).is_primitive()) continue;
     const auto container = status.resource(id).meta.find("container");
-    if (!status.resource(id).is_primitive() || !container) continue;
-    const auto launcher = find_resource(status, *container);
+    std::optional<RscId> launcher = container ? find_resource(status, *container) : std::nullopt;
+    if (!launcher && status.resource(id).parent) launcher = first_checked_program(status, id);
     if (launcher) set_launcher(status, id, *launcher);
   }
 }

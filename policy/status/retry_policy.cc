@@ -5,6 +5,8 @@
 
 #include "lib/base/strings.h"
 #include "lib/model/failure_policy.h"
+#include "lib/model/optional_member.h"
+#include "lib/model/scalars.h"
 #include "policy/status/fail_counts.h"
 #include "policy/status/history_entry.h"
 #include "policy/status/queries.h"
@@ -38,6 +40,10 @@ std::optional<std::int64_t> measured_failure_time(const Status& status, const Re
   if (nodes == times.end()) return std::nullopt;
   const auto time = nodes->second.find(status.node(node).name);
   return time == nodes->second.end() ? std::nullopt : std::optional(time->second);
+}
+
+bool is_optional_member(const Resource& resource) {
+  return model::is_true(resource.meta.value_or(model::kOptionalMember, ""));
 }
 
 bool awaits_repair(const Status& status, RscId id, NodeId node) {
@@ -99,16 +105,19 @@ void fade_failures(HistoryEntry& entry) {
   const bool is_measured = last > 0 && measured_failure_time(entry.status, resource, entry.node);
   for (const model::HistoryOperation& op : entry.record.operations) {
     if (op.status == op_status::kPending) return;
-    // A failed probe has no count.
-    if (!is_measured && entry.last_failure != nullptr && op.id.ends_with("_last_failure_0")) {
+    const bool is_kept_copy = op.id.ends_with("_last_failure_0");
+    const bool is_degraded = op.rc == rc::kDegraded || op.rc == rc::kDegradedPromoted;
+    // The next failure of a check that still waits for an answer must not count as the first.
+    if (is_degraded && !is_kept_copy && op.interval_ms > 0 && is_active_on(resource, entry.node))
+      return;
+    // A failed probe and a degraded result have no count.
+    if (!is_measured && is_kept_copy && (entry.last_failure != nullptr || is_degraded)) {
       last = std::max(last, op.last_change.value_or(0));
     }
   }
   if (last <= 0) return;
   if (resource.agent != entry.record.agent) return demand_clearing(entry, "its agent has changed");
-  if (awaits_repair(entry.status, entry.id, entry.node) ||
-      is_kept(entry.status, resource, entry.node))
-    return;
+  if (is_kept(entry.status, resource, entry.node)) return;
   if (entry.status.snapshot->now < last + model::kFadeSeconds) {
     note_change(entry.status, last + model::kFadeSeconds);
     return;

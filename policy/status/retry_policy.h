@@ -20,7 +20,10 @@ bool is_retried(const Resource& resource);
 std::optional<std::int64_t> measured_failure_time(const Status& status, const Resource& resource,
                                                   NodeId node);
 
-/// Whether the start has failed on the node, and no time that passes is going to clear that.
+/// See model::kOptionalMember.
+bool is_optional_member(const Resource& resource);
+
+/// Whether the start has failed on the node, and only the fading of that failure reopens the node.
 bool awaits_repair(const Status& status, RscId id, NodeId node);
 
 /// Whether the fail count is among Status::kept_failures.

@@ -2,6 +2,7 @@
 #include <set>
 #include <tuple>
 
+#include "lib/model/failure_policy.h"
 #include "lib/model/scalars.h"
 #include "policy/placement/working.h"
 #include "policy/status/fail_counts.h"
@@ -36,6 +37,25 @@ Failure describe_failure(const Status& status, const FailedOperation& source) {
     failure.duration = std::chrono::milliseconds(*duration);
   }
   return failure;
+}
+
+/// A resource that crashes again and again keeps the cluster degraded, and a monitoring system that
+/// asks once a minute sees each failure.
+constexpr std::chrono::seconds kRecentFailure{60};
+
+/// `source` is one of the two records of a failure.
+bool is_over(const Status& status, const FailedOperation& source, const Failure& failure) {
+  const policy::Resource& resource = status.resource(source.resource);
+  const bool is_last_result = failure.interval.count() > 0 && is_active_on(resource, source.node) &&
+                              !source.operation->id.ends_with("_last_failure_0");
+  const TableCell& cell = status.tables.at(source.resource, source.node);
+  if (is_last_result || !works(status, source.resource) || resource.start_pending ||
+      (cell.present && cell.score.is_minus_infinity()))
+    return false;
+  if (!failure.time) return true;
+  const auto end = failure.time->time_since_epoch() + kRecentFailure +
+                   failure.duration.value_or(std::chrono::milliseconds());
+  return std::chrono::seconds(status.snapshot->now) >= end;
 }
 
 std::optional<Time> failed_since(const Status& status, RscId id) {
@@ -77,14 +97,17 @@ std::vector<Failure> list_failures(const Status& status) {
     if (source.operation == nullptr || !status.node(source.node).online) continue;
     if (is_harmless_probe(source)) continue;
     Failure failure = describe_failure(status, source);
+    failure.is_over = is_over(status, source, failure);
     const auto [position, is_new] = positions.try_emplace(
         {failure.resource, failure.node, failure.operation, failure.interval.count()},
         failures.size());
     if (is_new) {
       failures.push_back(std::move(failure));
-    } else if (failure.time > failures[position->second].time) {
-      failures[position->second] = std::move(failure);
+      continue;
     }
+    Failure& known = failures[position->second];
+    known.is_over = failure.is_over = known.is_over && failure.is_over;
+    if (failure.time > known.time) known = std::move(failure);
   }
   return failures;
 }
@@ -108,6 +131,7 @@ std::vector<FailCount> list_fail_counts(const Status& status) {
       }
       count.awaits_repair =
           works(status, id) && !clone_of(status, id) &&
+          status.snapshot->now < recorded.last_failure + model::kFadeSeconds &&
           (awaits_repair(status, id, NodeId(i)) || is_kept(status, resource, NodeId(i)));
       count.last_failure = recorded_time(recorded.last_failure);
     }

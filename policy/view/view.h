@@ -198,6 +198,8 @@ struct Failure {
   std::optional<std::string> exit_reason;
   std::optional<Time> time;
   std::optional<std::chrono::milliseconds> duration;
+  /// It was not recent, the resource works again, and the failure bans it from no node for good.
+  bool is_over = false;
 };
 
 /// A fail count that is above 0 and has not expired.
@@ -207,7 +209,7 @@ struct FailCount {
   base::Score count;
   std::optional<base::Score> threshold;  ///< migration-threshold; absent if it is switched off
   std::optional<Time> last_failure;
-  /// The retry policy runs the resource elsewhere, and does not forget this count by itself.
+  /// The retry policy runs the resource elsewhere, because it has recently failed here.
   bool awaits_repair = false;
 
   bool threshold_reached() const { return threshold && count >= *threshold; }

@@ -8,6 +8,7 @@
 #include "crmd/shell/adapters/agent_traits.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/model/optional_member.h"
 
 namespace systole::crmd {
 namespace {
@@ -66,6 +67,23 @@ event::OperationFinished postponed(const Operation& operation, int call) {
   out.status = OpStatus::kDone;
   out.last_rc_change = std::time(nullptr);
   return finished;
+}
+
+/// After a failed stop or probe, an optional member counts as stopped. If the failure were
+/// recorded, it would get the node fenced as soon as somebody deletes the member with its
+/// on-fail=ignore.
+void excuse_optional_member(OperationResult& result) {
+  const Operation& operation = result.operation;
+  const auto is_mark = [](const auto& each) { return each.first == model::kOptionalParameter; };
+  const bool has_run = result.status == OpStatus::kDone || result.status == OpStatus::kTimeout;
+  if (!has_run || (operation.task != "stop" && !is_probe(operation)) || !is_failure(result) ||
+      is_degradation(result) || std::ranges::none_of(operation.parameters, is_mark))
+    return;
+  base::log(base::LogLevel::kWarning, "The ", operation.task, " of the optional member ",
+            operation.resource, " has failed, ignoring");
+  result.status = OpStatus::kDone;
+  result.rc =
+      static_cast<int>(is_probe(operation) ? model::ExitCode::kNotRunning : model::ExitCode::kOk);
 }
 
 }  // namespace
@@ -257,6 +275,7 @@ event::OperationFinished ExecutorAdapter::translate(const client::ExecutorResult
   out.last_rc_change = result.last_change.count();
   out.exec_time = result.run_time;
   out.queue_time = result.queue_time;
+  excuse_optional_member(out);
   if (out.operation.interval.count() == 0 || out.status == OpStatus::kCancelled) {
     executed_.erase(result.operation.user_data);
   }

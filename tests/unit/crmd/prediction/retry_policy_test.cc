@@ -40,10 +40,11 @@ class RetryPolicy : public ::testing::Test {
     wait(0);
   }
 
-  void crash(const std::string& node, const std::string& id = "web") {
+  void crash(const std::string& node, const std::string& id = "web",
+             const model::Agent& agent = {"ocf", "test", "Agent"}) {
     model_->fail({.node = node,
                   .resource = id,
-                  .agent = {"ocf", "test", "Agent"},
+                  .agent = agent,
                   .operation = "asyncmon",
                   .rc = policy::rc::kGeneric},
                  false);
@@ -106,11 +107,65 @@ TEST_F(RetryPolicy, RestartsTwiceAndThenMoves) {
     crash("a");
     EXPECT_THAT(find("top").nodes, ElementsAre(expected));
   }
-  wait(299);
+  wait(59);
   EXPECT_EQ(view_.health, Health::kDegraded);
+  wait(240);
+  EXPECT_EQ(view_.health, Health::kHealthy);
+  EXPECT_THAT(view_.fail_counts, ::testing::SizeIs(1));
   wait(1);
   EXPECT_THAT(view_.fail_counts, IsEmpty());
   EXPECT_THAT(find("web").nodes, ElementsAre("b"));
+}
+
+TEST_F(RetryPolicy, IsNotNeeded_ForTheEndOfARecoveredFailure) {
+  use({.resources = primitive("web")});
+  crash(find("web").nodes.front());
+  EXPECT_EQ(view_.health, Health::kDegraded);
+  wait(60);
+  EXPECT_EQ(view_.health, Health::kHealthy);
+  EXPECT_THAT(view_.failures, ::testing::SizeIs(1));
+}
+
+TEST_F(RetryPolicy, RestartsTheLastProgramFirst_WhateverTheCheckNames) {
+  for (const std::string& named :
+       {std::string(), meta("container", "db"), meta("container", "x")}) {
+    configure("group", primitive("db") + primitive("web") +
+                           "<primitive id='check' class='ocf' provider='systole' type='url'>" +
+                           named + "</primitive>");
+    touched_.clear();
+    crash("a", "check", {"ocf", "systole", "url"});
+    EXPECT_THAT(touched_, ElementsAre("check", "web")) << named;
+    crash("a", "check", {"ocf", "systole", "url"});
+    EXPECT_THAT(touched_, ElementsAre("check", "db", "web")) << named;
+    EXPECT_THAT(find("top").nodes, ElementsAre("a"));
+    crash("a", "check", {"ocf", "systole", "url"});
+    EXPECT_THAT(find("top").nodes, ElementsAre("b"));
+    streaks_.clear();
+  }
+}
+
+TEST(DoubtedCheck, IsProbed_AsAfterAMaintenance) {
+  const std::string agent = " id='check' class='ocf' provider='systole' type='url'";
+  const policy::Planned planned = policy::plan_for(policy::Cluster{
+      .resources = "<group id='top'>" + primitive("web") + "<primitive" + agent + "/></group>",
+      .history_b = "<lrm_resource" + agent + " was-active='true'/>"});
+  EXPECT_TRUE(planned.does("check_monitor_0", "b"));
+  EXPECT_FALSE(planned.does("check_stop_0", "b"));
+}
+
+TEST_F(RetryPolicy, TriesAnOptionalMemberWithPauses_AndLeavesTheOthersAlone) {
+  broken_ = {"start a", "stop a"};
+  configure("group", primitive("db") +
+                         primitive("web", meta("optional", "true") + meta("critical", "false") +
+                                              "<operations><op id='o' name='stop' "
+                                              "interval='0' on-fail='ignore'/></operations>"));
+  touched_.clear();
+  for (int i = 0; i < 5; ++i) wait(pause());
+  EXPECT_GT(pause(), 0);
+  broken_.clear();
+  wait(pause());
+  EXPECT_THAT(find("web").nodes, ElementsAre("a"));
+  EXPECT_THAT(touched_, ElementsAre("web"));
 }
 
 TEST_F(RetryPolicy, Moves_AfterFailuresOfACheck) {
@@ -153,18 +208,20 @@ TEST_F(RetryPolicy, FindsTheRepairedNodeAndStays_WhateverTheExitCode) {
     for (const int seconds : {1, 100, 400}) {
       wait(seconds);
       EXPECT_THAT(find("web").nodes, ElementsAre("b")) << code;
+      EXPECT_EQ(view_.health, seconds < 400 ? Health::kDegraded : Health::kHealthy) << code;
     }
-    EXPECT_EQ(view_.health, Health::kDegraded);
+    EXPECT_THAT(view_.fail_counts, IsEmpty());
   }
 }
 
-TEST_F(RetryPolicy, ReturnsToANodeWhereTheStartFailed_OnlyAfterACleanup) {
+TEST_F(RetryPolicy, ReturnsToAPreferredNodeWhereTheStartFailed_OnlyAfterACleanup) {
   broken_ = {"start a"};
   configure("group", primitive("web"));
-  for (int i = 0; i < 4; ++i) wait(400);
-  EXPECT_EQ(streaks_["a"], 1);
   EXPECT_THAT(view_.problems,
               ::testing::Contains(::testing::Field(&policy::view::Problem::id, "awaits-repair")));
+  for (int i = 0; i < 4; ++i) wait(400);
+  EXPECT_EQ(streaks_["a"], 1);
+  EXPECT_THAT(view_.problems, IsEmpty());
   broken_.clear();
   model_->set_attribute("a", "fail-count-web#start_0", "0");
   wait(0);
