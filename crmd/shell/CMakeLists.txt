@@ -93,6 +93,7 @@ systole_library(crmd_shell
     worker_watch.cc
     endpoints/claim_requests.cc
     host/host_watch.cc
+    host/leftover_watch.cc
     host/marker_set.cc
     host/own_attributes.cc
     host/reach_watch.cc

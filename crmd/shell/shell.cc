@@ -114,6 +114,10 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       fencer_(
           loop, [this](Event event) { deliver(std::move(event)); },
           [this](const model::FenceTest& test) { history_.record(test); }),
+      leftovers_({.loop = loop,
+                  .controller = controller_,
+                  .self = context_.self,
+                  .deliver = [this](Event event) { deliver(std::move(event)); }}),
       carriers_({.loop = loop,
                  .controller = controller_,
                  .cluster = cluster_.cluster(),
@@ -349,6 +353,7 @@ void Shell::carry_out(const effect::NotifyCib& effect) {
   history_.note_patch(effect.patchset);
   warnings_.note_change();
   problems_.note_change(effect.patchset);
+  leftovers_.note_change();
   carriers_.note_change();
   host_.note_change();
   for (event::AttributeCall& call : reach_.note_change(

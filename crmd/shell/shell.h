@@ -19,6 +19,7 @@
 #include "crmd/shell/endpoints/scheduler_endpoint.h"
 #include "crmd/shell/history/history_feed.h"
 #include "crmd/shell/host/host_watch.h"
+#include "crmd/shell/host/leftover_watch.h"
 #include "crmd/shell/host/reach_watch.h"
 #include "crmd/shell/problems/problem_watch.h"
 #include "crmd/shell/remote/remote_connections.h"
@@ -130,6 +131,7 @@ class Shell {
   ExecutorAdapter executor_;
   RemoteConnections remotes_;
   FencerAdapter fencer_;
+  LeftoverWatch leftovers_;
   CarrierWatch carriers_;
   HostWatch host_;
   ReachWatch reach_;

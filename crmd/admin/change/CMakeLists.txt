@@ -18,6 +18,7 @@ systole_library(crmd_admin_change
     options.cc
     outcome.cc
     own_actions.cc
+    ownership.cc
     patch_file.cc
     pitfalls.cc
     placement.cc

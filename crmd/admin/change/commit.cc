@@ -10,6 +10,7 @@
 #include <iterator>
 
 #include "crmd/admin/change/deferred_signals.h"
+#include "crmd/admin/change/ownership.h"
 #include "lib/base/strings.h"
 #include "lib/cib/store/durable_file.h"
 #include "lib/client/cib_file.h"
@@ -134,6 +135,8 @@ Result<Commit> commit(client::CibClient& target, const Preview& preview,
     }
     if (auto same = check_actions(root, wanted.root(), preview, now()); !same) return same.error();
 
+    // The mark is no part of the plan, whose id must be the same for each run of a command.
+    if (target.is_here()) mark_own_temporaries(wanted.root(), current);
     const xml::Document patch = client::conditional_patch(root, wanted.root(), version);
     const auto answer = client::send_patch(target, {.input = patch.root()},
                                            attempt < kExactAttempts ? 1 : kQuickAttempts);

@@ -2,9 +2,11 @@
 
 #include "crmd/admin/change/crm_resource.h"
 #include "crmd/admin/change/editing.h"
+#include "crmd/admin/change/subject.h"
 #include "crmd/admin/change/temporary.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
+#include "lib/client/claims_client.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -49,6 +51,26 @@ std::vector<FailedMigration> find_failed_migrations(xml::Element cib, const std:
   return failed;
 }
 
+/// The target's claim would turn the next migration into a restart. It protects nothing once the
+/// probes have found the guest only on the source, because that probe fails while libvirt's job
+/// lasts. Otherwise, and after an error, the claim stays, and `move` tells the user about it.
+void release_target(const facts::Source& source, const FailedMigration& migration) {
+  const auto view = read_view(source);
+  const auto runs_only_on_source = [&](const policy::view::Resource& each) {
+    return each.id == migration.guest && each.state == policy::view::ResourceState::kRunning &&
+           each.nodes == std::vector{migration.source};
+  };
+  const auto is_guest = [&](const auto& each) { return each.resource == migration.guest; };
+  const auto is_probed_target = [&](const policy::view::Node& each) {
+    return each.name == migration.target && each.state == policy::view::NodeState::kOnline;
+  };
+  if (view && std::ranges::any_of(view->resources, runs_only_on_source) &&
+      std::ranges::any_of(view->nodes, is_probed_target) &&
+      std::ranges::none_of(view->failures, is_guest) &&
+      std::ranges::none_of(view->pending_operations, is_guest))
+    static_cast<void>(client::release_claim(migration.guest, migration.target));
+}
+
 }  // namespace
 
 void block_failed_migrations(xml::Element configuration, const std::string& resource,
@@ -85,15 +107,17 @@ base::Result<std::vector<std::string>> abandon_failed_migrations(const Applicati
   const auto done = preview ? commit(*preview) : preview.error();
   if (!done) return done.error();
   for (const FailedMigration& each : failed) {
+    bool has_settled = true;
     // The guest may have arrived despite the error. If the failure on the source were forgotten
     // before the target is probed, the cluster could start a second copy.
     for (const std::string& node : {each.target, each.source}) {
       const auto probed =
           run_crm_resource({"--refresh", "--force", "--resource", each.guest, "--node", node});
       if (!probed) return probed.error();
-      wait_until_settled(source, done->cib.root(),
-                         {application.timeout(), ResourceIds{each.guest}});
+      const Wait wait{application.timeout(), ResourceIds{each.guest}};
+      has_settled = wait_until_settled(source, done->cib.root(), wait).final_state && has_settled;
     }
+    if (has_settled) release_target(source, each);
     guests.push_back(each.guest);
   }
   return guests;

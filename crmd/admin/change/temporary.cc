@@ -11,6 +11,7 @@
 
 #include "crmd/admin/change/editing.h"
 #include "crmd/admin/change/failed_migrations.h"
+#include "crmd/admin/change/ownership.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
 #include "lib/text/time_text.h"
@@ -63,7 +64,9 @@ bool remove_constraint(facts::Source source, const std::string& resource,
   ::dup2(socket, STDIN_FILENO);
   const int null = ::open("/dev/null", O_WRONLY);
   for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, stream);
-  ::closefrom(STDERR_FILENO + 1);
+  // Without this socket, the controller would remove the constraint before the move is complete.
+  ::dup2(ownership_socket(), STDERR_FILENO + 1);
+  ::closefrom(STDERR_FILENO + 2);
   char dismissal = 0;
   if (::read(STDIN_FILENO, &dismissal, 1) == 1) ::_exit(0);
   const facts::Source& source = application.source();
@@ -147,6 +150,7 @@ Result<void> Guardian::start(const Application& application, const std::string& 
   }
   socket_ = process::UniqueFd(ends[0]);
   const process::UniqueFd theirs(ends[1]);
+  ownership_socket();
   const pid_t child = ::fork();
   if (child < 0) return process::system_error("start a process", errno);
   if (child == 0) guard(theirs.get(), application, resource, client_);

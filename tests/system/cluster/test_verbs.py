@@ -134,7 +134,7 @@ class Verbs(ClusterTest):
         self.systole("maintenance off web more")
 
     def leave_ban(self, resource, end="2999-01-01", role=""):
-        """Sets the constraint that stays behind if the node of a restart dies, and returns the status."""
+        """Sets the constraint that a restart from another machine can leave behind, and returns the status."""
         self.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text",
                       f'<rsc_location id="systole-temporary-{resource}" rsc="{resource}"><rule id="ban" score="-INFINITY" {role}>'
                       '<expression id="all" attribute="#uname" operation="defined"/>'

@@ -226,8 +226,9 @@ class DirectoriesAndFailures(ApplicationTest):
         self.fill("/srv/letters")
         change = f"systole service change app --mirror /srv/letters {YES}"
         self.exits(0, f"{change} >/run/output 2>&1 & until grep -q ^Copying /run/output; do sleep 0.1; done; kill -KILL $!")
-        self.assertNotEqual(self.lab.status()["health"], "healthy")
-        self.exits(0, "systole status; grep first /srv/letters/letter", "banned by a command")
+        # The command's ban ends with it.
+        self.wait_healthy()
+        self.exits(0, "grep first /srv/letters/letter")
         self.exits(0, change)
         self.exits(0, change, "No changes")
         self.exits(0, "echo second >>/srv/letters/letter && sync && test $(ls /srv/letters.before-mirror | wc -l) = 5001")

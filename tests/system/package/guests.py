@@ -203,16 +203,15 @@ def refused_migration(site: rack.Rack) -> None:
     expect_exit(first, "systole move mail node2 --yes", 4, "migrate_to of mail-vm on node1 failed", "The move is abandoned")
     is_temporary = "cibadmin --query --scope configuration | grep --quiet systole-temporary"
     expect_exit(first, is_temporary, 1)
-    release = "systole claims release mail-vm node2"
-    expect_exit(first, "systole move mail node2 --yes", 3, release)
-    expect_exit(first, f"{release} --yes && systole move mail --yes --no-wait && {is_temporary}", 0)
+    expect_exit(first, "systole claims release mail-vm node2 --yes", 1, "there is no claim")
+    expect_exit(first, f"systole move mail --yes --no-wait && {is_temporary}", 0)
     machines.wait_until(lambda: first.run(is_temporary, check=False).returncode, 180, "the temporary settings are removed")
     engines.settle(first)
     expect_on(site, qemu("mail"), 1)
     scenarios.expect(engines.processes(first, qemu("mail")), process, "the process after two refused migrations")
     assert not re.search("Failed|unmanaged|blocked", first.output("crm_mon -1"))
     boots = counts(site, "mail")
-    first.run(f"virsh change-media mail hdc --eject --live && {release} --yes")
+    first.run("virsh change-media mail hdc --eject --live")
     expect_exit(first, "systole move mail node2 --yes && systole move mail node1 --yes", 0)
     scenarios.expect(counts(site, "mail"), boots, "the boots and shutdowns after the repair")
 
@@ -255,6 +254,20 @@ def snapshot_of_release_5(site: rack.Rack) -> None:
     expect_on(site, qemu("wiki"))
 
 
+def unrecorded_snapshot(site: rack.Rack) -> None:
+    """The owner has died before it could record a snapshot. An overlay from before the last write does not count."""
+    first = site.nodes[0]
+    overlay = "qemu-img create -f qcow2 -F raw -b /srv/late.img"
+    first.run(f"truncate --size 1M /srv/late.img && {overlay} /srv/late.merged && sleep 5 && touch /srv/late.img")
+    first.run(f"chmod 666 /srv/late.img && {overlay} /srv/late.top")
+    define(first, "late", "/srv/late.img")
+    agent = "OCF_RESKEY_name=late /usr/lib/ocf/resource.d/systole/vm"
+    on_node = "OCF_RESKEY_CRM_meta_timeout=20000 OCF_RESKEY_CRM_meta_on_node"
+    first.run(f"virsh start late && OCF_RESKEY_CRM_meta_interval=1 {on_node}=node2 {agent} monitor && virsh destroy late")
+    expect_exit(first, f"{on_node}=node1 {agent} start", 5, "/srv/late.top is a newer snapshot")
+    expect_exit(first, f"rm /srv/late.top && {on_node}=node1 {agent} start && virsh destroy late && {agent} forget", 0)
+
+
 def later_devices(site: rack.Rack) -> None:
     """A guest gets a volume of a pool, and then a machine type that its standby lacks."""
     first, second = site.nodes
@@ -277,5 +290,5 @@ def run_guests(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES, prepare) as site:
         for part in (set_up, by_force, objections, take_over, migrate, refused_migration, power, saved_in_maintenance, on_mount,
-                     newcomer, one_definition, added_again, snapshot_of_release_5, later_devices):
+                     newcomer, one_definition, added_again, snapshot_of_release_5, unrecorded_snapshot, later_devices):
             part(site)

@@ -70,8 +70,7 @@ void abandon_migrations(Application& application, const std::string& resource) {
                         guests.error().message));
   }
   for (const std::string& id : guests.value_or({}))
-    application.say(cat("The move is abandoned, because the migration of ", id,
-                        " has failed. Before the next one, see systole claims."));
+    application.say(cat("The move is abandoned, because the migration of ", id, " has failed."));
 }
 
 /// Runs a plan that sets a constraint, replaces that with the `later` ones, and removes the last.
@@ -136,9 +135,8 @@ bool steers_promotion(const Preview& preview, const std::string& resource) {
          });
 }
 
-/// The target of an abandoned migration keeps its claim until the guest stops. The interlock would
-/// refuse the next migration, and the cluster would then restart the guest instead. Only a person
-/// may release a claim.
+/// The target of an abandoned migration keeps its claim if the command could not probe it. The
+/// interlock would refuse the next migration, and the cluster would then restart the guest instead.
 void object_to_claimed_targets(Preview& preview) {
   for (const prediction::Step& step : preview.prediction.steps) {
     if (step.action.kind != policy::view::ActionKind::kMigrate || !preview.source.is_local())
