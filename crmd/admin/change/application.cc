@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "crmd/admin/change/editing.h"
 #include "crmd/admin/change/preview_output.h"
 #include "crmd/admin/change/working_directory.h"
 #include "crmd/facts/fence_routes.h"
@@ -77,6 +78,20 @@ ResourceIds interrupted_in(const Preview& preview) {
   ResourceIds ids;
   for (const prediction::Step& step : preview.prediction.steps) {
     if (step.interrupts) ids.insert(step.configured_id);
+  }
+  return ids;
+}
+
+/// The resources that do not run yet, because the change adds them to a group in maintenance.
+std::vector<std::string> left_to_maintenance(const Preview& preview) {
+  const policy::view::View& view = preview.prediction.after;
+  const xml::Element before = preview.cib.root().first_child("configuration");
+  std::vector<std::string> ids;
+  for (const policy::view::Resource& each : view.resources) {
+    if (!each.parent || !(each.maintenance || view.cluster.maintenance)) continue;
+    const std::string& group = view.resources[*each.parent].configured_id;
+    if (!find_resource(before, each.configured_id) && find_resource(before, group))
+      ids.insert(ids.end(), {each.id, group});
   }
   return ids;
 }
@@ -428,7 +443,9 @@ void object_to_outages(Preview& preview) {
     is_stop = is_stop || outage.cause == prediction::OutageCause::kIntended;
     if (follows_intended_stop(outage)) followers.push_back(outage.resource);
   }
-  object_to_outages(preview.prediction, preview, is_stop ? followers : std::vector<std::string>());
+  std::vector<std::string> accepted = left_to_maintenance(preview);
+  if (is_stop) accepted.insert(accepted.end(), followers.begin(), followers.end());
+  object_to_outages(preview.prediction, preview, accepted);
   if (!preview.is_temporary) object_to_lost_fencing(preview);
 }
 

@@ -226,6 +226,12 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
     const std::string_view id = resource.configured_id;
     if (!planned.contains(id) && !touched.contains(id)) anywhere.insert(id);
   }
+  // Only a probe shows whether a resource that is added in maintenance runs already.
+  for (const view::Resource& resource : actual.resources) {
+    if (!resource.managed && edited.contains(resource.configured_id) &&
+        !planned.contains(resource.configured_id))
+      ignored.insert(resource.configured_id);
+  }
   compare_places(prediction.after, actual, ignored, anywhere, differences);
   return differences;
 }

@@ -18,6 +18,7 @@ systole_library(crmd_admin_services
     metadata_cache.cc
     needed_files.cc
     node_work.cc
+    optional_members.cc
     project_volumes.cc
     relations.cc
     renaming.cc

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/services/mirror_directories.h"
+#include "crmd/admin/services/optional_members.h"
 #include "crmd/admin/services/wishes.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
@@ -69,6 +70,7 @@ base::Result<void> set_stateless(Member& member, bool is_stateless) {
 
 Rank rank_of(const Member& member) {
   if (member.is_companion) return Rank::kOfCompanion;
+  if (is_optional(member)) return Rank::kOfOptionalAgent;
   if (member.traits().is_mount_agent()) return is_cover(member) ? Rank::kOfCover : Rank::kOfMount;
   if (member.is(AgentRole::kExport)) return Rank::kOfExport;
   if (member.is(AgentRole::kAddress)) return Rank::kOfAddress;
@@ -99,13 +101,56 @@ void follow_order_of_words(std::vector<Slot>& slots, const Wishes& wishes) {
   const auto is_inverted = [&](const Slot& early, const Slot& late) {
     if (!early.wish || !late.wish || *early.wish < *late.wish) return false;
     const Rank rank = wishes[*early.wish].rank;
-    return rank == wishes[*late.wish].rank && rank != Rank::kOfAddress && rank < Rank::kOfCheck &&
+    if (rank != wishes[*late.wish].rank) return false;
+    if (rank == Rank::kOfOptionalAgent) return true;
+    return rank != Rank::kOfAddress && rank < Rank::kOfCheck &&
            (rank == Rank::kOfAgent || &kind_of(early.member.agent) == &kind_of(late.member.agent));
   };
   for (std::size_t i = 0; i < slots.size(); ++i) {
     for (std::size_t j = i + 1; j < slots.size(); ++j) {
       if (is_inverted(slots[i], slots[j])) std::swap(slots[i], slots[j]);
     }
+  }
+}
+
+/// --agent and --optional-agent turn a member of the one sort into one of the other.
+Service with_wished_options(Service service, const Words& words, Fit worst) {
+  const Wishes wishes = plan_wishes(service.name, words).value_or({});
+  const std::vector<const Member*> matches = match_wishes(wishes, service, worst);
+  std::vector<Slot> slots;
+  std::vector<Member> moved;
+  for (const Member& member : service.members) {
+    const std::size_t i = std::ranges::find(matches, &member) - matches.begin();
+    const Rank other = is_optional(member) ? Rank::kOfAgent : Rank::kOfOptionalAgent;
+    if (i < wishes.size() && wishes[i].rank == other) {
+      set_optional(moved.emplace_back(member), !is_optional(member));
+    } else {
+      slots.push_back({member});
+    }
+  }
+  for (Member& member : moved) insert_by_rank(slots, {std::move(member)});
+  std::ranges::transform(slots, service.members.begin(), &Slot::member);
+  return service;
+}
+
+/// A new program takes the place of a removed one of the same kind, because the later members may
+/// need it.
+void take_places_of_removed(const Service& before, Service& after) {
+  std::vector<Member>& members = after.members;
+  std::set<std::string> placed;
+  for (auto old = before.members.begin(); old != before.members.end(); ++old) {
+    if (rank_of(*old) != Rank::kOfProgram || after.existing(old->id) != nullptr) continue;
+    const auto heir = std::ranges::find_if(members, [&](const Member& each) {
+      return each.is_new && rank_of(each) == Rank::kOfProgram && !placed.contains(each.id) &&
+             &kind_of(each.agent) == &kind_of(old->agent);
+    });
+    if (heir == members.end()) continue;
+    placed.insert(heir->id);
+    const auto place = std::find_if(members.begin(), heir, [&](const Member& each) {
+      return !each.is_new && std::any_of(old, before.members.end(),
+                                         [&](const Member& later) { return later.id == each.id; });
+    });
+    std::rotate(place, heir, heir + 1);
   }
 }
 
@@ -214,7 +259,8 @@ Description describe(const Service& service) {
 }
 
 base::Result<Service> as_described(const Service& present, const Words& words) {
-  if (xml::is_name(present.name)) return rebuilt(present, words, Intent::kWhole);
+  if (xml::is_name(present.name))
+    return rebuilt(with_wished_options(present, words, Fit::kAdaptable), words, Intent::kWhole);
   return {
       base::Errc::kUsage,
       base::cat(
@@ -229,6 +275,7 @@ base::Result<Service> as_added(const Service& present, const Words& words) {
   const std::vector<const Member*> matches = match_wishes(wishes, present, Fit::kFulfilled);
   const std::size_t reporters = present.first(AgentRole::kMirrorState) == nullptr ? 0 : 1;
   if (std::count(matches.begin(), matches.end(), nullptr) > 0 ||
+      !have_same_members(present, with_wished_options(present, words, Fit::kFulfilled)) ||
       wishes.size() + reporters != present.members.size() ||
       words.has(kStateless) != present.is_stateless()) {
     return {
@@ -261,6 +308,7 @@ base::Result<Service> as_changed(const Service& present, const Words& added,
       rest.members.erase(found);
     }
   }
+  rest = with_wished_options(std::move(rest), added, Fit::kFulfilled);
   Words words = describe(rest).words;
   words.remove(kStateless, "");
   if (rest.members.empty() || rest.members.front().is_companion ? present.is_stateless()
@@ -271,7 +319,9 @@ base::Result<Service> as_changed(const Service& present, const Words& added,
     return {base::Errc::kNotFound,
             base::cat(present.name, " has no member '", value, "'; see systole service show")};
   }
-  return rebuilt(rest, merged(std::move(words), added), Intent::kAddition);
+  auto changed = rebuilt(rest, merged(std::move(words), added), Intent::kAddition);
+  if (changed) take_places_of_removed(present, *changed);
+  return changed;
 }
 
 }  // namespace systole::crmd::services

@@ -19,6 +19,7 @@ enum class Rank : std::uint8_t {
   kOfAgent,
   kOfProgram,
   kOfCheck,
+  kOfOptionalAgent,
   kOfCompanion
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/change/temporary.h"
+#include "crmd/admin/services/optional_members.h"
 #include "crmd/admin/services/relations.h"
 #include "crmd/admin/services/service_index.h"
 #include "lib/base/strings.h"
@@ -27,8 +28,10 @@ bool needs_ordered_stop(const Member& member, xml::Element after) {
   return !member.is(model::AgentRole::kAddress) || !check_unclaimed(after, member);
 }
 
-bool needs_own_timeout(xml::Element configuration, const std::string& id) {
+/// Whether its stop needs a setting that is deleted with it.
+bool needs_own_settings(xml::Element configuration, const std::string& id) {
   const auto resource = change::find_resource(configuration, id);
+  if (resource && is_optional(read_member(*resource))) return true;
   return resource && std::ranges::any_of(change::elements_in(*resource), [](xml::Element each) {
            return each.is("op") && each.attribute("name") == "stop" &&
                   model::read_interval_ms(each.attribute_or("timeout", "")).value_or(0) >
@@ -43,7 +46,8 @@ std::vector<std::string> members_to_stop_first(const std::vector<Difference>& di
   for (const Difference& each : differences) {
     for (const Member& member : each.before.members) {
       if (each.is_removal() || each.after.existing(member.id) != nullptr) continue;
-      if (is_active_in(preview.prediction.before, member.id) && needs_ordered_stop(member, after))
+      if (is_active_in(preview.prediction.before, member.id) && needs_ordered_stop(member, after) &&
+          !is_in_maintenance(preview.prediction.before, each.before.name))
         ids.push_back(member.id);
     }
   }
@@ -54,7 +58,7 @@ std::vector<std::string> members_to_stop_first(const std::vector<Difference>& di
            (resource && read_member(*resource).is(model::AgentRole::kCheck));
   };
   if (ids.size() == 1 && std::ranges::all_of(preview.prediction.steps, is_independent) &&
-      !needs_own_timeout(preview.cib.root().first_child("configuration"), ids.front()))
+      !needs_own_settings(preview.cib.root().first_child("configuration"), ids.front()))
     ids.clear();
   return ids;
 }
@@ -73,6 +77,12 @@ void restore_roles(xml::Element configuration, xml::Element earlier) {
 bool is_active_in(const policy::view::View& view, const std::string& id) {
   return std::ranges::any_of(view.resources, [&](const policy::view::Resource& each) {
     return each.id == id && !each.nodes.empty();
+  });
+}
+
+bool is_in_maintenance(const policy::view::View& view, std::string_view id) {
+  return std::ranges::any_of(view.resources, [&](const policy::view::Resource& each) {
+    return each.id == id && (each.maintenance || view.cluster.maintenance);
   });
 }
 

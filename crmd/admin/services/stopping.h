@@ -12,6 +12,7 @@
 namespace systole::crmd::services {
 
 bool is_active_in(const policy::view::View& view, const std::string& id);
+bool is_in_maintenance(const policy::view::View& view, std::string_view id);
 
 /// Stops members, and services with their companions. A member gets a temporary ban, so that the
 /// status shows its service as down if the command dies. It also removes the relations that

@@ -5,6 +5,7 @@
 #include "crmd/admin/machines/init_script.h"
 #include "crmd/admin/machines/managed_units.h"
 #include "crmd/admin/machines/start_conditions.h"
+#include "crmd/admin/services/stopping.h"
 #include "lib/base/strings.h"
 #include "lib/cib/group_mounts.h"
 
@@ -30,6 +31,20 @@ void verify_after(machines::Step& step, machines::Machine& node, machines::UnitN
   };
 }
 
+/// The cluster would not start the unit again before the maintenance of its service ends.
+bool is_adopted(const Takeover& takeover, const std::string& unit, const std::string& node) {
+  const policy::view::View& view = takeover.preview.prediction.before;
+  return std::ranges::any_of(takeover.candidates, [&](const Candidate& each) {
+    const std::string_view service = each.primitive.parent().id();
+    if (!machines::units_of_agent(each.member.agent).contains(unit) ||
+        !is_in_maintenance(view, service))
+      return false;
+    const auto& nodes =
+        std::ranges::find(view.resources, service, &policy::view::Resource::id)->nodes;
+    return nodes.empty() || std::ranges::count(nodes, node) > 0;
+  });
+}
+
 bool has_trigger(const machines::UnitReport& report) {
   return std::ranges::count(report.starters, machines::Starter::Kind::kTrigger,
                             &machines::Starter::kind) > 0;
@@ -50,7 +65,8 @@ void plan_disabling(const Takeover& takeover, machines::Machine& node, const Uni
                                            node.name(), " first."));
   };
   const auto may_stop = [&](const std::string& name) {
-    return units.contains(name) && (!managed.contains(name) || !units.at(name).unit.is_active());
+    const bool stays = managed.contains(name) || is_adopted(takeover, name, node.name());
+    return units.contains(name) && (!stays || !units.at(name).unit.is_active());
   };
   bool interrupts = false;
   for (const auto& [name, report] : units) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "crmd/admin/services/optional_members.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
 #include "lib/text/masking.h"
@@ -42,11 +43,13 @@ Member new_member(const std::string& service, const Wish& wish) {
   std::string label = wish.label;
   std::ranges::replace_if(
       label, [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; }, '-');
-  return {.id = base::cat(service, "-", label),
-          .agent = wish.agent,
-          .parameters = wish.defaults,
-          .is_companion = wish.rank == Rank::kOfCompanion,
-          .is_new = true};
+  Member member{.id = base::cat(service, "-", label),
+                .agent = wish.agent,
+                .parameters = wish.defaults,
+                .is_companion = wish.rank == Rank::kOfCompanion,
+                .is_new = true};
+  set_optional(member, wish.rank == Rank::kOfOptionalAgent);
+  return member;
 }
 
 }  // namespace

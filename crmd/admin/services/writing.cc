@@ -5,6 +5,7 @@
 
 #include "crmd/admin/services/claims.h"
 #include "crmd/admin/services/kind.h"
+#include "crmd/admin/services/optional_members.h"
 #include "crmd/admin/services/service_index.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
@@ -115,6 +116,7 @@ base::Result<void> write_members(xml::Element configuration, const Difference& d
     write_values(*primitive, change::kMeta, old.meta, member.meta);
     if (member.is_new || old.meta != member.meta)
       kind_of(member.agent).write(configuration, *group, *primitive, member);
+    if (is_optional(old) != is_optional(member)) write_optional_operations(*primitive, member);
     if (claim_of(old) != claim_of(member)) claimants.push_back(read_member(*primitive));
     if (!member.is_companion) order.push_back(*primitive);
   }

@@ -122,7 +122,7 @@ def services_file(site: rack.Rack) -> None:
     expect_exit(first, f"systole service add web -a {ADDRESS} -u nginx --check http://{ADDRESS}/typo {FORCED}", 3, "404")
     scenarios.expect([apply_file(first, WEB), apply_file(first, WEB)], [True, False], "the changes of two runs")
     expect_exit(first, "systemctl is-enabled nginx", 1, "disabled")
-    expect_exit(first, f"systole service change web --check tcp://{ADDRESS}:81 {FORCED}", 3, "would restart the service")
+    expect_exit(first, f"systole service change web --check tcp://{ADDRESS}:81 {FORCED}", 3, "would check nothing")
     expect_exit(first, f"systole cluster address node1={ADDRESS}", 1, "web-address already manages")
     for form in ("", "--services"):
         expect_exit(first, f"systole config show {form} | sed s/{ADDRESS}/203.0.113.1/ | systole apply - {FORCED}", 3,

@@ -110,6 +110,10 @@ YamlNode service_settings(xml::Element rebuilt, xml::Element real, const Service
     if (member.is(model::AgentRole::kMirror) || member.is(model::AgentRole::kMirrorState))
       std::erase_if(own.children,
                     [](const YamlNode& each) { return each.key == "parameter resource"; });
+    // Release 0.6 has stored the first program in a check, which the planner now finds by itself.
+    if (member.is(model::AgentRole::kCheck))
+      std::erase_if(own.children,
+                    [](const YamlNode& each) { return each.key == "meta container"; });
     add_unless_empty(settings, std::move(own));
     if (member.is_companion) {
       add_unless_empty(settings, settings_between(plain.parent(), primitive.parent(),

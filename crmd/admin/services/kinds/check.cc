@@ -1,6 +1,5 @@
 // --check: a request whose failure restarts the programs of the service.
 
-#include <unistd.h>
 #include <algorithm>
 
 #include "agents/native/health/target.h"
@@ -32,20 +31,11 @@ std::string host_of_check(const Member& check) {
 base::Result<std::string> failure_of_request(machines::Machine& node, const Member& check) {
   const auto program = ocf::agent_path(check.agent);
   if (!program) return program.error();
-  // A start repeats its request until only three times the request's timeout is left.
-  const base::Milliseconds timeout =
-      base::parse_duration(check.parameter("timeout")).value_or(std::chrono::seconds(3));
-  std::map<std::string, std::string> variables = {
-      {"OCF_ROOT", "/usr/lib/ocf"},
-      {"OCF_RESOURCE_INSTANCE", base::cat("systole-trial-", ::getpid())},
-      {"OCF_RESKEY_CRM_meta_timeout", base::cat(3 * timeout.count())}};
+  std::map<std::string, std::string> variables;
   for (const auto& [name, value] : check.parameters) variables["OCF_RESKEY_" + name] = value;
-  machines::Job job = machines::with_environment({{*program, "start"}}, variables);
-  const auto started = node.attempt(job);
-  job.argv.back() = "stop";
-  const auto stopped = started ? node.attempt(job) : started;
-  if (!stopped) return stopped.error();
-  return started->code == 1 ? text::mask_text(ocf::exit_reason(started->err)) : "";
+  const auto tried = node.attempt(machines::with_environment({{*program, "try"}}, variables));
+  if (!tried) return tried.error();
+  return tried->code == 1 ? text::mask_text(ocf::exit_reason(tried->err)) : "";
 }
 
 /// Whether the cluster runs everything that the check tests on this node, as it will after the
@@ -77,7 +67,7 @@ Member sent_to_loopback(Member check) {
   return check;
 }
 
-/// A wrong URL would restart a working service again and again.
+/// A wrong URL would leave the service unchecked.
 void try_check(const Takeover& takeover, const Candidate& check) {
   std::set<std::string> failures;
   bool is_certain = false;
@@ -98,7 +88,7 @@ void try_check(const Takeover& takeover, const Candidate& check) {
     // A server may refuse only the loopback address, but a page that is missing stays so.
     is_certain = is_certain || serves || failure->find(" 404") != std::string::npos;
     failures.insert(base::cat(check.member.id, " fails on ", node.name(), " (", *failure,
-                              "), and would restart the service again and again"));
+                              "), so it would check nothing"));
     return {};
   });
   if (has_passed || failures.empty()) return;
@@ -114,11 +104,12 @@ class CheckKind final : public Kind {
  public:
   std::vector<Word> words() const override { return {kCheck}; }
   std::string_view help() const override {
-    return "--check sends a request every 5 seconds. Three failures in a row restart the agents "
-           "and\n"
-           "units. A host name in the URL stands for the service's first address. If the service "
-           "or its\n"
-           "units run already, the command tries the request first.\n";
+    return "--check sends a request every 5 seconds. Three failures in a row restart the last\n"
+           "program, and the next failure all programs. A check that has never passed only "
+           "reports.\n"
+           "A host name in the URL stands for the service's first address. If the service or its "
+           "units\n"
+           "run already, the command tries the request first.\n";
   }
   bool runs(const ocf::AgentName& agent) const override {
     return model::traits_of(agent).is(model::AgentRole::kCheck);
@@ -166,8 +157,9 @@ class CheckKind final : public Kind {
       }
     }
     for (const xml::Element check : checks) {
-      // A failure then restarts that resource with all that follow it, and counts as its failure.
-      set_or_remove(check, change::kMeta, "container", program);
+      // Release 0.6 has stored the first program here. The planner finds that by itself.
+      if (change::value_of(check, change::kMeta, "container") != program)
+        change::remove_value(check, change::kMeta, "container");
       set_or_remove(check, change::kInstance, "units", base::join(units, " "));
       // A name is not resolved, so that a fault of the DNS restarts nothing.
       const std::string host = host_of_check(read_member(check));

@@ -107,11 +107,41 @@ std::string random_service(std::mt19937& random, int number) {
   add("check", {"http://example.org:8080/a?b=c", "https://localhost:8443/"}, 0, 1);
   add("needs", {"router", "tcp://192.0.2.200:53"});
   add("agent", {"ocf:heartbeat:Dummy", "ocf:heartbeat:Dummy,fake=a,b c,state=/s#", "lsb:old#"});
+  add("optional-agent", {"ocf:cloud:route,to=#", "ocf:cloud:name"});
   if (!has_mount) add("stateless", {"true"});
   add("prefer", {"a", "b"}, 0, 1);
   if (number == 1 && !add("with", {"s2"})) add("apart-from", {"s2"});
   if (number == 1) add("after", {"s2"});
   return text;
+}
+
+std::vector<std::string> member_ids(const Configured& cluster) {
+  std::vector<std::string> ids;
+  for (const Member& each : cluster.service("web").members) ids.push_back(each.id.substr(4));
+  return ids;
+}
+
+TEST(ServiceChange, PutsANewUnitInThePlaceOfARemovedOne) {
+  const Configured cluster;
+  ASSERT_EQ(cluster.apply(cat(kHead, "  web: {unit: [a, b, c, d], check: 'tcp://localhost:1'}")),
+            "");
+  ASSERT_EQ(cluster.change("web", "unit: [x, y, z]", {"a", "c"}), "");
+  EXPECT_THAT(member_ids(cluster), testing::ElementsAre("x", "b", "y", "d", "z", "check"));
+}
+
+TEST(ServiceChange, KeepsAnOptionalAgentLast) {
+  const Configured cluster;
+  ASSERT_EQ(cluster.apply(cat(kHead, kWeb, "    agent: ocf:cloud:route\n")), "");
+  ASSERT_EQ(cluster.change("web", "optional-agent: 'ocf:cloud:route', unit: more"), "");
+  EXPECT_THAT(member_ids(cluster),
+              testing::ElementsAre("address", "nginx", "more", "check", "route"));
+  EXPECT_THAT(cluster.text(), HasSubstr(R"(on-fail="ignore")"));
+  cluster.expect_round_trip();
+  ASSERT_EQ(cluster.apply(replaced(cluster.printed(), "optional-agent", "agent")), "");
+  EXPECT_EQ(member_ids(cluster).back(), "check");
+  EXPECT_THAT(cluster.text(),
+              testing::AllOf(Not(HasSubstr("on-fail")), Not(HasSubstr("critical"))));
+  EXPECT_THAT(cluster.change("web", "optional-agent: Filesystem"), HasSubstr("cannot be optional"));
 }
 
 TEST(ServicesFile, GeneratedServicesArePrintedAsTheyWereApplied) {
