@@ -27,8 +27,12 @@ struct ProtocolRange {
   bool operator==(const ProtocolRange&) const = default;
 };
 
-/// The levels that this release implements. Release 0.6 also implements the levels below 7.
-inline constexpr ProtocolRange kSupportedProtocol{7, 7};
+/// The levels that this release implements. Release 0.6 implements the levels up to 7.
+inline constexpr ProtocolRange kSupportedProtocol{7, 8};
+
+/// The lowest level at which no member runs release 0.6. The controllers may send or apply a
+/// message in a way that this release does not know only while their group has at least this level.
+inline constexpr ProtocolLevel kLevelOfRelease07 = 8;
 
 /// Formats a range as "7" or "7-8".
 std::string to_string(const ProtocolRange& range);

@@ -10,7 +10,7 @@ from tests.harness.operated import OperatedTest
 RELEASE = os.environ.get("LAB_RELEASE_6")
 VERSION = "0.6.0"
 NOT_BUILT = "needs a build of release 0.6: ./dev upgrade"
-LEVEL = 7  # the highest peer protocol level of this build
+LEVEL = 8  # the highest peer protocol level of this build
 
 
 @unittest.skipUnless(RELEASE, NOT_BUILT)

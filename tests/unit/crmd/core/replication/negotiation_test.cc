@@ -9,7 +9,7 @@ namespace {
 
 using scenes::sent;
 
-constexpr base::ProtocolRange kFuture{8, 9};
+constexpr base::ProtocolRange kFuture{9, 10};
 
 /// The controller of node 3 dies, and one that offers `range` replaces it and stays out.
 void replace_by_outsider(Group& group, base::ProtocolRange range) {
@@ -32,7 +32,7 @@ TEST(Negotiation, OutsiderExitsAndSaysWhy_AndIsNotFenced) {
   replace_by_outsider(group, kFuture);
   const effect::Exit exit = group.effects<effect::Exit>(3).at(0);
   EXPECT_EQ(exit.after, effect::After::kStayDown);
-  EXPECT_NE(exit.reason.find("supports peer protocol 8-9, but the cluster needs level 7"),
+  EXPECT_NE(exit.reason.find("supports peer protocol 9-10, but the cluster needs level 8"),
             std::string::npos);
   EXPECT_TRUE(group[1].synchronized());
   EXPECT_TRUE(sent<message::GivenUp>(group, 1).empty());
