@@ -104,7 +104,7 @@ TEST_F(PendingNodes, EntryHasItsTime_ThereIsAPendingTimeout) {
 
 TEST(PendingNodesInNewGroup, IncompatibleNodeIsPending_ItWasNeverAMember) {
   Group group(3);
-  group.protocols[3] = {8, 8};
+  group.protocols[3] = {9, 9};
   group.form({1, 2, 3});
   ASSERT_EQ(group.effects<effect::Exit>(3).size(), 1U);
   group.stop(3);
