@@ -83,6 +83,7 @@ systole_core_library(policy_core
     status/resources.cc
     status/score_ledger.cc
     status/score_tables.cc
+    status/spared_nodes.cc
     status/stateless.cc
     status/traits.cc
     status/types.cc

@@ -12,8 +12,10 @@
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/node_changes.h"
 #include "crmd/core/node_events.h"
+#include "crmd/core/operations/deleted_resources.h"
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/kept_services.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/resource_requests.h"
@@ -46,7 +48,7 @@ struct Applier {
   }
   void operator()(const message::Quorum& m) const { handle_quorum(state, sender, m); }
   void operator()(const message::AttributeChanges& m) const {
-    on_attribute_changes(state.attribute_context(), sender, m);
+    apply_attribute_changes(state, sender, m);
   }
   void operator()(const message::AttributeFlush& m) const {
     on_attribute_flush(state.attribute_context(), m);
@@ -96,6 +98,8 @@ struct Applier {
     if (const auto asked = on_resource(state.operation_context(), sender, m))
       state.questions[m.token] = {*asked, m.request};
     show_claims(state.operation_context(), m.request.resource);
+    if (m.request.task == ResourceRequest::Task::kReleaseClaim)
+      show_kept_services(state.operation_context());
   }
   void operator()(const message::ResourceReply& m) const { on_resource_reply(state, m); }
   void operator()(const message::Ping& m) const {
@@ -112,6 +116,7 @@ struct Applier {
     const std::optional<std::string> name = on_remove_node(state.membership_context(), m);
     if (!node || !name) return;
     state.attributes.table.erase_node(*name);
+    release_claims_of_removed(state.operation_context(), *name);
     update_ledger(state);
   }
   void operator()(const message::NodeNames& m) const { handle_node_names(state, sender, m); }

@@ -3,15 +3,20 @@
 #include <algorithm>
 #include <utility>
 
+#include "crmd/core/attributes/attributes.h"
 #include "crmd/core/handover.h"
 #include "crmd/core/interlock/members.h"
 #include "crmd/core/interlock/store.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_entries.h"
+#include "crmd/core/operations/deleted_resources.h"
+#include "crmd/core/operations/failed_stops.h"
 #include "crmd/core/operations/gated_orders.h"
+#include "crmd/core/operations/kept_services.h"
 #include "crmd/core/operations/maintenance_end.h"
 #include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/shown_claims.h"
+#include "crmd/core/operations/track_records.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -128,15 +133,18 @@ void merge_claims(ControllerState& state) {
   merge_offers(ledger, offers, handed_over_rows(agreement),
                base::cat(agreement.round.process, ".", agreement.round.count));
   update_ledger(state);
+  note_working_resources(state.operation_context());
 }
 
 void update_ledger(ControllerState& state, bool configuration_changed) {
   interlock::Ledger& ledger = state.ledger;
   if (state.exiting) return;
   if (configuration_changed) {
-    const Maintenance before = maintenance_in(ledger.rules);
+    const interlock::Rules before = ledger.rules;
     follow_rules(ledger, configured_rules(state));
-    probe_after_maintenance(state.operation_context(), before);
+    note_deleted_resources(state.operation_context(), before);
+    retry_edited_resources(state.operation_context(), before);
+    probe_after_maintenance(state.operation_context(), maintenance_in(before));
   }
   if (!ledger.active) return;
   follow_roll(ledger, roll_of(state));
@@ -144,6 +152,18 @@ void update_ledger(ControllerState& state, bool configuration_changed) {
     for (const std::string& name : unknown_nodes(ledger)) stop_showing_as_down(state, name);
   }
   show_claims(state.operation_context());
+  show_kept_services(state.operation_context());
+}
+
+void apply_attribute_changes(ControllerState& state, NodeNumber sender,
+                             const message::AttributeChanges& message) {
+  const OperationContext context = state.operation_context();
+  Maintenance ended{{}, nodes_in_transient_maintenance(context)};
+  on_attribute_changes(context, sender, message);
+  for (const std::string& node : nodes_in_transient_maintenance(context)) ended.nodes.erase(node);
+  if (ended.nodes.empty() || !keeps_track_records(context)) return;
+  probe_after_maintenance(context, ended);
+  show_claims(context);
 }
 
 bool keeps_own_services(const ControllerState& state) {

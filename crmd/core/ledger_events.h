@@ -20,6 +20,10 @@ void merge_claims(ControllerState& state);
 /// the ledger does not know then stops counting as down in the status.
 void update_ledger(ControllerState& state, bool configuration_changed = false);
 
+/// Applies the changes. The end of a maintenance that they cause has the resources probed.
+void apply_attribute_changes(ControllerState& state, NodeNumber sender,
+                             const message::AttributeChanges& message);
+
 /// Whether this node may run services after its cluster manager has ended. The ledger also knows
 /// those whose resources were deleted in maintenance.
 bool keeps_own_services(const ControllerState& state);

@@ -22,6 +22,7 @@
 #include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shown_claims.h"
+#include "crmd/core/operations/track_records.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/durability.h"
@@ -95,6 +96,7 @@ void handle_report(ControllerState& state, NodeNumber sender, const message::Rep
   pass_reports_on(state);
   write_attributes_of(state.attribute_context(), node_name(state.replica, sender));
   show_claims(state.operation_context());
+  note_working_resources(state.operation_context());
   if (sender == state.self()) finish_own_report(state.operation_context());
   need_plan(state.transition_context(), Urgency::kHard);
 }

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "crmd/health/parts.h"
+#include "lib/model/spared_nodes.h"
 
 namespace systole::crmd::health {
 
@@ -31,9 +32,16 @@ Found find_pending_node(const View&, const Node& node) {
   return repaired_by(text, "if this lasts,", cat("systole cluster start ", node.name));
 }
 
-Found find_offline_node(const View&, const Node& node) {
+Found find_offline_node(const View& view, const Node& node) {
   if (node.state != NodeState::kOffline || !node.should_be_online) return {};
-  return Problem{.text = cat("Node ", node.name, " is offline")};
+  const auto kept = node.attributes.find(std::string(model::kKeptServicesAttribute));
+  if (kept == node.attributes.end()) return Problem{.text = cat("Node ", node.name, " is offline")};
+  return Problem{
+      .text = cat("Node ", node.name, " is offline, but may still run ", kept->second,
+                  "; the cluster does not recover its services"),
+      .advice = cat("run systole cluster start ", node.name,
+                    ", or power the node off and only then run systole fence confirm ", node.name),
+      .needs_person = !view.cluster.maintenance};
 }
 
 Found find_leaving_node(const View&, const Node& node) {

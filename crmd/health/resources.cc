@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/health/parts.h"
+#include "lib/model/spared_nodes.h"
 #include "policy/render/times.h"
 #include "policy/render/view_messages.h"
 
@@ -76,6 +77,35 @@ bool is_left_alone_itself(const View& view, const Resource& resource) {
          });
 }
 
+std::string why_not_fenced(std::string_view reason) {
+  if (reason == model::kNeverWorked) return "the resource has never worked with these settings";
+  if (reason == model::kLastNode) return "it is the last node";
+  return cat("this stop has already failed in the last ", model::kFencingPause.count(), " hours");
+}
+
+/// Nothing unless the controllers have blocked the resource instead of fencing one of its nodes.
+Found spared_stop(const View& view, const Resource& resource) {
+  for (const Node& node : view.nodes) {
+    const auto mark = node.attributes.find(
+        model::spared_stop_attribute(resource.anonymous ? resource.configured_id : resource.id));
+    if (mark == node.attributes.end() || std::ranges::count(resource.nodes, node.name) == 0)
+      continue;
+    const std::string text =
+        cat(resource.id, " is blocked, because its stop has failed on ", node.name,
+            "; the node was not fenced, because ", why_not_fenced(mark->second));
+    if (resource.stop_reason == StopReason::kRemoved) {
+      return repaired_by(text, "stop it by hand, and only then",
+                         cat("systole claims release ", resource.id, " ", node.name));
+    }
+    return repaired_by(text,
+                       mark->second == model::kNeverWorked
+                           ? "correct its settings or delete it; after another repair,"
+                           : "repair or stop it by hand, then",
+                       cat("systole cleanup ", resource.configured_id));
+  }
+  return {};
+}
+
 Problem of_count(const FailCount& count, std::string_view how, std::string advice) {
   return {.text = cat(count.resource, how),
           .advice = std::move(advice),
@@ -144,8 +174,9 @@ Found find_multiple_active(const View&, const Resource& resource) {
                              base::join(resource.nodes, ", "))};
 }
 
-Found find_blocked_resource(const View&, const Resource& resource) {
+Found find_blocked_resource(const View& view, const Resource& resource) {
   if (!resource.blocked) return {};
+  if (Found problem = spared_stop(view, resource)) return problem;
   const std::string text =
       cat(resource.id, " is blocked; the cluster will not recover it by itself");
   if (resource.stop_reason == StopReason::kTicket)

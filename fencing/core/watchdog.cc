@@ -8,6 +8,7 @@
 
 #include "fencing/core/runs.h"
 #include "lib/base/strings.h"
+#include "lib/model/spared_nodes.h"
 
 namespace systole::fencing {
 namespace {
@@ -25,9 +26,19 @@ constexpr milliseconds kSbdNotices{8000};
 /// SyncMessage that carries it.
 constexpr std::uint64_t kOutsideExchange = std::numeric_limits<std::uint64_t>::max();
 
+/// sbd has ended its watch on a node that was stopped with running services. The configuration
+/// tells that also to a fencer that has started since.
+bool has_kept_services(const State& state, NodeNumber node) {
+  const NodeAttributes& all = state.configuration.node_attributes;
+  const auto attributes = all.find(node_name(state, node).value_or(""));
+  return !state.sync.members.contains(node) && attributes != all.end() &&
+         attributes->second.contains(std::string(model::kKeptServicesAttribute));
+}
+
 /// The watchdog time that a node has announced last. A node that no fencer has seen is taken to be
 /// like this one: otherwise a cluster could not start while one of its nodes is off.
 milliseconds watchdog_of(const State& state, NodeNumber node) {
+  if (has_kept_services(state, node)) return milliseconds(0);
   const auto known = state.watchdogs.incarnations.find(node);
   return known == state.watchdogs.incarnations.end() ? announced_incarnation(state).watchdog
                                                      : known->second.watchdog;

@@ -3,6 +3,7 @@
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
 #include "policy/status/queries.h"
+#include "policy/status/spared_nodes.h"
 #include "policy/status/stateless.h"
 
 namespace systole::policy {
@@ -244,6 +245,8 @@ void Planner::create_shutdowns() {
       const PlacedResource& placed_rsc = plan_.resource(rsc_id);
       if (placed_rsc.maintenance || at.maintenance) continue;
       if (!placed_rsc.managed && !placed_rsc.blocked) continue;
+      // The node leaves with its claim. A shutdown that waited would end in a reset.
+      if (placed_rsc.blocked && is_stop_spared(status_, rsc_id, node)) continue;
       for (const ActionId other : plan_.actions_of(rsc_id)) {
         Action& stop = plan_.action(other);
         if (stop.task != Task::kStop || stop.node != node) continue;

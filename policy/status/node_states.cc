@@ -4,6 +4,7 @@
 #include "policy/status/build.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
+#include "policy/status/spared_nodes.h"
 
 namespace systole::policy {
 
@@ -117,6 +118,7 @@ void read_cluster_state(Status& status, NodeId id) {
   } else {
     determine_without_fencing(status, id, member);
   }
+  if (has_kept_services(node)) node.maintenance = true;
   if (node.unclean) status.remarks.add(remark::NodeUnclean{id});
   if (!node.online || node.shutdown) node.base_score = base::Score::minus_infinity();
   const bool fence_all =

@@ -9,6 +9,7 @@
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
 #include "policy/status/retry_policy.h"
+#include "policy/status/spared_nodes.h"
 
 namespace systole::policy {
 
@@ -160,6 +161,7 @@ void apply_masked(HistoryEntry& entry, Outcome& outcome) {
 void apply_final(HistoryEntry& entry, Outcome& outcome) {
   OnFail on_fail = on_fail_of(entry.status, entry.id, outcome.op.operation, outcome.op.interval_ms);
   const bool is_stop = outcome.op.operation == "stop";
+  if (is_stop && is_stop_spared(entry.status, entry.id, entry.node)) on_fail = OnFail::kBlock;
   // Any other result may only mean that the agent cannot reach its provider.
   if (on_fail == OnFail::kIgnore && outcome.op.interval_ms > 0 && outcome.rc == rc::kNotRunning &&
       is_optional_member(entry.resource()))

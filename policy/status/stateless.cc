@@ -62,7 +62,10 @@ bool awaits_fence_device(const Status& status, const Resource& primitive) {
 
 bool is_abandoned_on(const Status& status, const Resource& resource, NodeId node) {
   const Node& at = status.node(node);
-  if (at.is_remote_kind() || at.maintenance || !resource.managed) return false;
+  // Node::maintenance is also set for a node that has only kept its services.
+  const bool is_in_maintenance =
+      at.maintenance && model::is_true(at.attributes.value_or("maintenance", "false"));
+  if (at.is_remote_kind() || is_in_maintenance || !resource.managed) return false;
   const bool has_lost_controller =
       at.unclean && at.state != nullptr && process_time(at.state->crmd) <= 0;
   return (!at.online || has_lost_controller) && is_stateless(resource);

@@ -190,6 +190,25 @@ bool Administrator::has_banning_failure(xml::Element cib) const {
   return false;
 }
 
+bool Administrator::clean_up_blocked() {
+  Machine& machine = *at_.machines.front();
+  bool found = false;
+  for (Host* host : at_.hosts) {
+    const xml::Element cib = machine.controller().document().root();
+    for (const std::string& id : spared_stops(cib, host->services().node_id())) {
+      if (!last_operation(cib, host->services().node_id(), id)) continue;
+      found = true;
+      world_.trace("the blocked ", id, " is cleaned up on ", host->name());
+      world_.note_activity();
+      crmd::ResourceRequest request;
+      request.node = host->name();
+      request.resource = id;
+      machine.daemon().post(crmd::event::ResourceCall{crmd::CallToken(), std::move(request)});
+    }
+  }
+  return found;
+}
+
 bool Administrator::lift_restrictions() {
   Machine& machine = *at_.machines.front();
   const xml::Element cib = machine.controller().document().root();

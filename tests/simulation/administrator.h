@@ -33,6 +33,9 @@ class Administrator {
   void refresh(const std::string& primitive, const std::string& host);
   /// All controllers must be running.
   void end_maintenance();
+  /// Follows the status's advice for each resource that a failed stop has blocked: a cleanup on
+  /// that node. Returns whether there was one.
+  bool clean_up_blocked();
   /// Ends standby and maintenance, and removes the bans, the lack of capacity and the failures that
   /// keep resources from nodes. Returns whether there were any. All controllers must be running.
   bool lift_restrictions();

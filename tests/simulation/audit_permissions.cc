@@ -36,7 +36,7 @@ bool Audit::is_unmanaged(xml::Element cib, const Services& host,
          });
 }
 
-/// The administrator has forbidden the manager to stop the resource.
+/// The manager may not stop the resource until the administrator acts.
 bool Audit::is_beyond_reach(xml::Element cib, const Services& host,
                             const Blueprint::Resource& resource) const {
   // As in Pacemaker, a remote node is in maintenance with the node that has its connection.
@@ -61,7 +61,16 @@ bool Audit::is_beyond_reach(xml::Element cib, const Services& host,
     return !resource.is_clone() && is_unmanaged(cib, *node, resource) &&
            has_failed(cib, node->node_id(), resource);
   };
-  return is_unmanaged(cib, host, resource) ||
+  // The cluster leaves a resource to people instead of fencing a node for it.
+  const auto is_left_on = [&](const Services* node) {
+    if (node != &host && resource.is_clone()) return false;
+    const auto is_part = [&](const std::string& id) {
+      return std::ranges::count(resource.primitives, service_of(id)) > 0;
+    };
+    return std::ranges::any_of(spared_stops(cib, node->node_id()), is_part) ||
+           (node == &host && has_kept_services(cib, node->node_id()));
+  };
+  return is_unmanaged(cib, host, resource) || std::ranges::any_of(hosts_, is_left_on) ||
          (blueprint_.has(Dimension::kMaintenance) &&
           (std::ranges::any_of(hosts_, migrates_in_maintenance) ||
            std::ranges::any_of(hosts_, failed_in_maintenance))) ||
@@ -70,7 +79,6 @@ bool Audit::is_beyond_reach(xml::Element cib, const Services& host,
 }
 
 void Audit::note_unmanaged(xml::Element cib) {
-  if (!blueprint_.has(Dimension::kMaintenance) && !blueprint_.has(Dimension::kTickets)) return;
   for (const Blueprint::Resource& resource : blueprint_.resources) {
     for (Services* host : hosts_) {
       if (!is_beyond_reach(cib, *host, resource)) continue;

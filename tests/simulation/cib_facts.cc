@@ -92,6 +92,34 @@ xml::Element state_of(xml::Element cib, std::string_view node) {
   return cib.first_child("status").first_child("node_state", node);
 }
 
+namespace {
+
+/// What follows the prefix in the names of the node's transient attributes.
+std::vector<std::string> attributes_after(xml::Element cib, std::string_view node,
+                                          std::string_view prefix) {
+  xml::Element set = state_of(cib, node);
+  if (set) set = set.first_child("transient_attributes");
+  if (set) set = set.first_child("instance_attributes");
+  std::vector<std::string> rests;
+  if (!set) return rests;
+  for (const xml::Element pair : set.children("nvpair")) {
+    const std::string_view name = pair.attribute_or("name", "");
+    if (name.starts_with(prefix) && !pair.attribute_or("value", "").empty())
+      rests.emplace_back(name.substr(prefix.size()));
+  }
+  return rests;
+}
+
+}  // namespace
+
+std::vector<std::string> spared_stops(xml::Element cib, std::string_view node) {
+  return attributes_after(cib, node, "systole-spared-stop-1-");
+}
+
+bool has_kept_services(xml::Element cib, std::string_view node) {
+  return !attributes_after(cib, node, "systole-kept-services-1").empty();
+}
+
 xml::Element last_operation(xml::Element cib, std::string_view node, const std::string& primitive) {
   const xml::Element state = state_of(cib, node);
   const xml::Element last = state ? xml::find(state, "lrm_rsc_op", primitive + "_last_0") : state;

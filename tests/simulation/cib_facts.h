@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "lib/base/ids.h"
 #include "lib/xml/element.h"
@@ -32,6 +33,10 @@ int capacity_of(xml::Element cib, std::string_view node);
 
 /// Null if the status has no entry for the node.
 xml::Element state_of(xml::Element cib, std::string_view node);
+/// The ids of the resources that are blocked on the node, because it was not fenced for their stop.
+std::vector<std::string> spared_stops(xml::Element cib, std::string_view node);
+/// Whether the status says that the node has stopped cleanly with running services.
+bool has_kept_services(xml::Element cib, std::string_view node);
 /// The last operation of a primitive on a node. Null if there is none, or only a pending probe.
 xml::Element last_operation(xml::Element cib, std::string_view node, const std::string& primitive);
 /// Whether the last operation of one of the resource's primitives on the node has failed. Even

@@ -179,7 +179,8 @@ bool Cluster::heal() {
   }
   for (int round = 0; round < kMostRounds; ++round) {
     if (!at_.run_until(is_quiet, kHealingLimit)) break;
-    if (administrator_.lift_restrictions()) continue;
+    const bool was_blocked = administrator_.clean_up_blocked();
+    if (administrator_.lift_restrictions() || was_blocked) continue;
     if (!options_.hostile) {
       checks_.check_healed();
       administrator_.check_acknowledged();

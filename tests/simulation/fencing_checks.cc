@@ -11,23 +11,12 @@ namespace {
 /// After this time, all members of a ring that works know of an event.
 constexpr Microseconds kNewsTime = 1s;
 
-/// After a failed operation, even a probe, only a stop shows that the service does not run.
-/// Maintenance forbids that stop.
-bool keeps_failure_in_maintenance(const Blueprint& blueprint, Machine& machine) {
-  const xml::Element cib = machine.controller().document().root();
-  const std::string node = machine.services().node_id();
-  return std::ranges::any_of(blueprint.resources, [&](const Blueprint::Resource& resource) {
-    return is_in_maintenance(cib, node, resource) && has_failed(cib, node, resource);
-  });
-}
-
 }  // namespace
 
 void FencingChecks::manager_stopped(Machine& machine) {
   witnesses_.erase(machine.name());
-  // Services stay behind in maintenance, and nobody could stop them without a fencing.
-  if (!machine.services().is_idle() || machine.services().has_failed_stop()) return;
-  if (keeps_failure_in_maintenance(at_.blueprint, machine)) return;
+  // A lost ticket calls for the fencing of a node that has kept a service.
+  if (!machine.services().is_idle() && at_.blueprint.ticket_loss == "fence") return;
   world_.after(kNewsTime, [this, &machine, stopped = world_.now()] {
     for (const auto& other : at_.machines) {
       const Process& process = other->daemon().process();

@@ -192,7 +192,7 @@ TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {
   replay({51118});
 }
 
-TEST(SimulationCheck, Fencing_IsAllowedForAFailedProbeThatMaintenanceHasKept) {
+TEST(SimulationCheck, Fencing_SparesAStoppedNodeWhoseProbeHasFailedInMaintenance) {
   EXPECT_EQ(simulate({.seed = 171849745}).violation.value_or(""), "");
 }
 

@@ -92,6 +92,14 @@ std::vector<std::string> AttributeTable::failures(const AttributeRequest& reques
   return names;
 }
 
+std::optional<std::string> AttributeTable::value(const std::string& name,
+                                                 const std::string& node) const {
+  const auto known = attributes_.find(name);
+  if (known == attributes_.end()) return std::nullopt;
+  const auto found = known->second.nodes.find(node);
+  return found == known->second.nodes.end() ? std::nullopt : found->second.value;
+}
+
 AttributeAnswer AttributeTable::query(const AttributeQuery& query) const {
   AttributeAnswer answer;
   const auto known = attributes_.find(query.name);

@@ -46,6 +46,9 @@ class AttributeTable {
   /// The failure attributes (fail-count-, last-failure-) that a kClearFailure request means.
   std::vector<std::string> failures(const AttributeRequest& request) const;
 
+  /// Nothing if the node does not have the attribute.
+  std::optional<std::string> value(const std::string& name, const std::string& node) const;
+
   AttributeAnswer query(const AttributeQuery& query) const;
 
   /// What the sender of a summary says of itself.

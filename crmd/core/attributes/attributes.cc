@@ -340,6 +340,17 @@ void delete_attribute(const AttributeContext& state, const std::string& node,
   if (state.attributes.table.update(name, node, deletion)) write_values(state, {name});
 }
 
+void clear_fail_counts(const AttributeContext& state, const std::string& node,
+                       const std::string& resource) {
+  AttributeRequest request;
+  request.task = AttributeRequest::Task::kClearFailure;
+  request.resource = resource;
+  request.node = node;
+  const std::vector<std::string> names = state.attributes.table.failures(request);
+  clear_failures(state, request, names);
+  write_values(state, names);
+}
+
 void write_attributes_of(const AttributeContext& state, const std::string& node) {
   state.attributes.table.mark_unwritten(node);
   std::vector<std::string> names;

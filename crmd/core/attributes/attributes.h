@@ -27,6 +27,10 @@ void set_attribute(const AttributeContext& state, const std::string& node, const
 void delete_attribute(const AttributeContext& state, const std::string& node,
                       const std::string& name);
 
+/// Deletes the fail counts of a resource on a node in the same way.
+void clear_fail_counts(const AttributeContext& state, const std::string& node,
+                       const std::string& resource);
+
 /// Writes what the CIB does not show of a node's public values.
 void write_attributes_of(const AttributeContext& state, const std::string& node);
 

@@ -11,6 +11,7 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/model/scalars.h"
+#include "lib/model/spared_nodes.h"
 
 namespace systole::crmd {
 namespace {
@@ -38,16 +39,22 @@ void adopt_early_attributes(const AttributeContext& state, NodeNumber node, Caus
 }
 
 /// What a node that left set for this time does not hold for the next one. Its maintenance mode
-/// lasts while it is away: its resources still run there, for which it would otherwise be fenced.
+/// and its kept services last while it is away, because it would otherwise be fenced for those.
 void end_attributes(const AttributeContext& state, NodeNumber node) {
   const std::string name = node_name(state.replica, node);
   const std::vector<message::AttributeValue> values = state.attributes.table.values_of(name);
   const bool in_maintenance = std::ranges::any_of(values, [](const auto& one) {
     return one.name == kMaintenance && !one.is_private && model::is_true(one.value);
   });
-  if (in_maintenance && values.size() == 1) return;
+  const std::string kept_name(model::kKeptServicesAttribute);
+  const std::optional<std::string> kept = state.agreement.level >= base::kLevelOfRelease07
+                                              ? state.attributes.table.value(kept_name, name)
+                                              : std::nullopt;
+  const std::size_t lasting = (in_maintenance ? 1U : 0U) + (kept ? 1U : 0U);
+  if (lasting > 0 && values.size() == lasting) return;
   clear_attributes(state, node, Cause::kOutside);
   if (in_maintenance) set_attribute(state, name, std::string(kMaintenance), "true");
+  if (kept) set_attribute(state, name, kept_name, *kept);
 }
 
 }  // namespace

@@ -6,15 +6,17 @@
 #include "lib/base/strings.h"
 #include "lib/model/announced_problems.h"
 #include "lib/model/readiness.h"
+#include "lib/model/spared_nodes.h"
 
 namespace systole::crmd {
 namespace {
 
 // The attributes that policy/ reads by name. A new one must be added here.
-constexpr std::array<std::string_view, 4> kPlannedPrefixes = {"#", "fail-count", "last-failure",
-                                                              "master-"};
-constexpr std::array<std::string_view, 6> kPlannedNames = {
-    "maintenance", "resource-discovery-enabled", "shutdown", "site-name", "standby", "terminate"};
+constexpr std::array<std::string_view, 5> kPlannedPrefixes = {"#", "fail-count", "last-failure",
+                                                              "master-", model::kSparedStopPrefix};
+constexpr std::array<std::string_view, 7> kPlannedNames = {
+    "maintenance", "resource-discovery-enabled", "shutdown", "site-name", "standby",
+    "terminate",   model::kKeptServicesAttribute};
 
 bool names_attribute(xml::Element element, std::string_view name) {
   for (const xml::Attribute each : element.attributes()) {

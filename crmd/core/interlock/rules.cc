@@ -1,9 +1,12 @@
 #include "crmd/core/interlock/rules.h"
 
 #include <algorithm>
+#include <array>
+#include <iterator>
 #include <vector>
 
 #include "crmd/core/interlock/discovery.h"
+#include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
@@ -12,6 +15,7 @@
 #include "lib/model/scalars.h"
 #include "lib/model/stateless.h"
 #include "lib/model/voter.h"
+#include "lib/xml/write.h"
 
 namespace systole::crmd::interlock {
 namespace {
@@ -25,6 +29,11 @@ bool is_for_others(xml::Element rule, std::string_view task) {
   const xml::Element operation = rule.first_child("op_expression");
   return (resource && resource.attribute("class") == "stonith") ||
          (operation && operation.attribute("name") != task);
+}
+
+bool is_listed(const std::vector<std::string_view>& values, std::string_view wanted) {
+  return std::ranges::any_of(
+      values, [&](std::string_view value) { return base::equal_ignoring_case(value, wanted); });
 }
 
 /// The values that each attribute may have.
@@ -71,9 +80,7 @@ class Settings {
   }
 
   bool may_be(std::string_view name, std::string_view wanted) const {
-    return std::ranges::any_of(values(name), [&](std::string_view value) {
-      return base::equal_ignoring_case(value, wanted);
-    });
+    return is_listed(values(name), wanted);
   }
 
   bool may_be_true(std::string_view name) const {
@@ -214,16 +221,36 @@ class RuleReader {
          .is_node = is_node});
   }
 
-  bool may_ignore_failure(xml::Element owner, std::string_view task) const {
-    xml::Element operations = owner ? owner.first_child("operations") : owner;
-    if (operations) operations = cib::resolve_reference(configuration_, operations);
-    if (!operations) return false;
-    for (const xml::Element op : operations.children("op")) {
-      if (op.attribute("name") != task) continue;
-      if (op.attribute("on-fail") == "ignore") return true;
-      if (Settings(configuration_, op, nullptr).may_be("on-fail", "ignore")) return true;
+  /// The values that the defaults, a primitive and its template give to a setting of an operation.
+  std::vector<std::string_view> operation_values(const std::array<xml::Element, 2>& owners,
+                                                 std::string_view task,
+                                                 std::string_view name) const {
+    const Settings defaults(configuration_, configuration_.first_child("op_defaults"), nullptr,
+                            "meta_attributes", task);
+    std::vector<std::string_view> out = defaults.values(name);
+    for (const xml::Element owner : owners) {
+      xml::Element operations = owner ? owner.first_child("operations") : owner;
+      if (operations) operations = cib::resolve_reference(configuration_, operations);
+      if (!operations) continue;
+      for (const xml::Element op : operations.children("op")) {
+        if (op.attribute("name") != task) continue;
+        out.push_back(op.attribute_or(name, ""));
+        std::ranges::copy(Settings(configuration_, op, nullptr).values(name),
+                          std::back_inserter(out));
+      }
     }
-    return false;
+    return out;
+  }
+
+  void read_operations(const std::array<xml::Element, 2>& owners, ResourceRule& rule) const {
+    const std::vector<std::string_view> on_stop = operation_values(owners, "stop", "on-fail");
+    rule.ignores_failed_stop = is_listed(on_stop, "ignore");
+    rule.has_stop_policy = is_listed(on_stop, "fence") || is_listed(on_stop, "block");
+    rule.ignores_failed_probe = is_listed(operation_values(owners, "monitor", "on-fail"), "ignore");
+    for (const std::string_view timeout : operation_values(owners, "stop", "timeout")) {
+      const std::chrono::milliseconds length(model::read_interval_ms(timeout).value_or(0));
+      rule.stop_timeout = std::max(rule.stop_timeout, length);
+    }
   }
 
   void read_primitive(xml::Element primitive, const Settings& outer, ResourceRule rule) {
@@ -252,14 +279,9 @@ class RuleReader {
     rule.unmanaged =
         rule.unmanaged || meta.is_true("maintenance") || !meta.is_true("is-managed", true);
     rule.gated = meta.may_be("container", "");
-    const auto ignores = [&](std::string_view task) {
-      const Settings defaults(configuration_, configuration_.first_child("op_defaults"), nullptr,
-                              "meta_attributes", task);
-      return defaults.may_be("on-fail", "ignore") || may_ignore_failure(primitive, task) ||
-             may_ignore_failure(pattern, task);
-    };
-    rule.ignores_failed_stop = ignores("stop");
-    rule.ignores_failed_probe = ignores("monitor");
+    read_operations({primitive, pattern}, rule);
+    rule.text_hash =
+        base::fnv1a(xml::to_string(primitive) + (pattern ? xml::to_string(pattern) : ""));
     rules_.resources[id] = std::move(rule);
   }
 

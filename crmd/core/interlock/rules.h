@@ -1,6 +1,8 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <limits>
 #include <map>
 #include <set>
@@ -37,6 +39,11 @@ struct ResourceRule {
   bool ignores_failed_stop = false;
   bool ignores_failed_probe = false;
   bool unmanaged = false;  ///< by maintenance or is-managed=false; rule expressions do not count
+
+  // The gate does not use these three; see crmd/core/operations/failed_stops.h.
+  bool has_stop_policy = false;              ///< its stop may have on-fail=fence or on-fail=block
+  std::chrono::milliseconds stop_timeout{};  ///< the longest that is configured, or 0
+  std::uint64_t text_hash = 0;               ///< of the primitive and its template
 
   bool restricts_discovery = false;
   // These come only from constraints that name their node.

@@ -20,6 +20,10 @@ systole_core_library(crmd_core_operations
     failure_streaks.cc
     lasting_failures.cc
     maintenance_end.cc
+    deleted_resources.cc
+    failed_stops.cc
+    kept_services.cc
+    track_records.cc
   DEPS crmd_core_attributes crmd_core_interlock
 )
 # When GCC 12 inlines the move of a Report, it also warns about the alternatives that the variant does not hold.

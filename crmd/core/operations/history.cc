@@ -8,6 +8,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/failed_stops.h"
 #include "crmd/core/operations/failure_streaks.h"
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history_entry.h"
@@ -32,20 +33,6 @@
 
 namespace systole::crmd {
 namespace {
-
-/// `status/node_state/lrm/lrm_resources` of a node, to be merged into the CIB.
-xml::Element append_resources(const Replica& replica, xml::Element status, const std::string& id,
-                              const std::string& name) {
-  xml::Element entry = status.append("node_state");
-  entry.set_attribute("id", id);
-  if (!node_state(replica, id)) {
-    entry.set_attribute("uname", name);
-    if (!remote_node_of(replica, name).empty()) entry.set_attribute("remote_node", "true");
-  }
-  xml::Element lrm = entry.append("lrm");
-  lrm.set_attribute("id", id);
-  return lrm.append("lrm_resources");
-}
 
 std::string resource_path(const std::string& id, const std::string& resource) {
   return base::cat(node_state_path(id), "/lrm[@id='", id, "']/lrm_resources/lrm_resource[@id='",
@@ -105,6 +92,19 @@ OperationResult with_recorded_time(OperationResult result) {
 }
 
 }  // namespace
+
+xml::Element append_resources(const Replica& replica, xml::Element status, const std::string& id,
+                              const std::string& name) {
+  xml::Element entry = status.append("node_state");
+  entry.set_attribute("id", id);
+  if (!node_state(replica, id)) {
+    entry.set_attribute("uname", name);
+    if (!remote_node_of(replica, name).empty()) entry.set_attribute("remote_node", "true");
+  }
+  xml::Element lrm = entry.append("lrm");
+  lrm.set_attribute("id", id);
+  return lrm.append("lrm_resources");
+}
 
 void record_result(const OperationContext& state, const OperationResult& result, Cause cause,
                    const Operation* order) {
@@ -233,10 +233,12 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
   const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
   if (result_loses_role(state, operation)) reprobe_on(state, operation.node, operation.resource);
+  if (is_probe(operation)) restore_earlier_failure(state, operation);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
   if (as_expected) doubt_if_only_monitored(state, operation);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
+  judge_result(state, message);
   state.report(report::OperationEnded{operation.transition_key, as_expected, order != nullptr});
 }
 

@@ -17,6 +17,10 @@ void on_cancel(const OperationContext& state, NodeNumber sender, const message::
 void on_result(const OperationContext& state, NodeNumber sender, const message::Result& message,
                bool awaited);
 
+/// Appends `node_state/lrm/lrm_resources` of a node to a `status` that is merged into the CIB.
+xml::Element append_resources(const Replica& replica, xml::Element status, const std::string& id,
+                              const std::string& name);
+
 /// Writes a result into the record. `order` is the operation as it was in flight, or null.
 void record_result(const OperationContext& state, const OperationResult& result, Cause cause,
                    const Operation* order = nullptr);

@@ -123,12 +123,6 @@ std::string last_failure_id(std::string_view resource) {
   return base::cat(resource, "_last_failure_0");
 }
 
-bool has_failed(xml::Element entry) {
-  const auto key = parse_transition_key(entry.attribute_or("transition-key", ""));
-  const auto rc = base::parse_integer<int>(entry.attribute_or("rc-code", ""));
-  return key && !is_pending(entry) && rc != key->target_rc;
-}
-
 }  // namespace
 
 std::string digest_of(const Operation& operation) {
@@ -173,6 +167,12 @@ std::string history_id(const Operation& operation) {
 bool is_pending(xml::Element entry) {
   return entry.attribute_or("op-status", "") ==
          std::to_string(static_cast<int>(OpStatus::kPending));
+}
+
+bool has_failed(xml::Element entry) {
+  const auto key = parse_transition_key(entry.attribute_or("transition-key", ""));
+  const auto rc = base::parse_integer<int>(entry.attribute_or("rc-code", ""));
+  return key && !is_pending(entry) && rc != key->target_rc;
 }
 
 bool has_result(xml::Element lrm_resource) {

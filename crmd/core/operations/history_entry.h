@@ -25,6 +25,9 @@ std::string digest_of(const Operation& operation);
 /// Recorded as begun, with no word of its end.
 bool is_pending(xml::Element entry);
 
+/// Whether the entry has another result than its plan has expected.
+bool has_failed(xml::Element entry);
+
 /// Whether the record has an entry that is not pending.
 bool has_result(xml::Element lrm_resource);
 

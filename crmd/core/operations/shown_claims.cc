@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/operations/deleted_resources.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/track_records.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -93,6 +95,14 @@ bool is_shown_by_source(const Replica& replica, const Place& place, const Claim&
          record.first_child("lrm_rsc_op", operation_key(place.resource, "migrate_to", {}));
 }
 
+/// A plan erases the record of a deleted resource after each stop, so only a stop that can end the
+/// claim may be asked for again.
+bool awaits_last_stop(const OperationContext& state, const Place& place, const Claim& claim) {
+  return keeps_track_records(state) && !claim.assumed && !claim.is_pinned() &&
+         claim.void_proofs < interlock::kMostVoidProofs &&
+         is_owed_a_stop(state.replica, place.resource);
+}
+
 void show_claim(const OperationContext& state, const Place& place, const Claim& claim,
                 Doubts& doubts) {
   const Row& row = state.ledger.rows.at(place.machine);
@@ -114,8 +124,8 @@ void show_claim(const OperationContext& state, const Place& place, const Claim& 
   const bool counts = row.state == Row::State::kDown || (rule.needs_fencing && row.machine.empty());
   if (can_probe ? is_shown_by_source(state.replica, place, claim) : !counts) return;
   if (!record || !has_result(record)) {
-    // People delete a resource and its record in order to keep the service.
-    if (!claim.deleted) doubts.add(place, claim, false);
+    if (!claim.deleted || (can_probe && awaits_last_stop(state, place, claim)))
+      doubts.add(place, claim, false);
   } else if (!can_probe || (!claim.is_pinned() && !has_pending_entry(record) &&
                             claim.void_proofs < interlock::kMostVoidProofs)) {
     doubts.add(place, claim, true);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/core/operations/deleted_resources.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/change.h"
@@ -16,7 +17,6 @@
 #include "crmd/core/transition/unit_timeouts.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
-#include "lib/model/deleted_resource.h"
 #include "lib/model/kept_ties.h"
 #include "lib/model/plan_units.h"
 
@@ -80,12 +80,14 @@ std::string name_on_node(const Replica& replica, const GraphAction& action) {
   return numbered.empty() ? id : numbered;
 }
 
-/// A deleted resource has lost its own timeout, and a stop that misses the default gets its node
-/// fenced.
-void extend_stop_if_deleted(const interlock::Ledger& ledger, Operation& stop) {
-  const interlock::Claim* const claim = find_claim(ledger, {stop.node, stop.resource});
-  if (claim == nullptr || !claim->deleted || stop.timeout >= model::kDeletedStopTimeout) return;
-  stop.timeout = model::kDeletedStopTimeout;
+/// A plan does not know the timeout of a deleted resource, and a stop that misses the default gets
+/// its node fenced. On the target of an unfinished migration, only the claim has its parameters.
+void complete_stop_if_deleted(const TransitionContext& state, Operation& stop) {
+  const interlock::Claim* const claim = find_claim(state.ledger, {stop.node, stop.resource});
+  if (claim == nullptr || !claim->deleted) return;
+  if (claim->is_definite() && !claim->has_run)
+    stop_as_it_runs({{stop.resource, claim->service.parameters}}, stop);
+  stop.timeout = std::max(stop.timeout, stop_timeout_of_deleted(state.replica, stop.resource));
   for (auto& [name, value] : stop.parameters) {
     if (name == "CRM_meta_timeout") value = base::cat(stop.timeout.count());
   }
@@ -121,7 +123,7 @@ Operation operation_of(const TransitionContext& state, const Transition& transit
   const auto running = state.operations.running.find(out.node_id);
   if (out.task == "stop" && running != state.operations.running.end())
     stop_as_it_runs(running->second, out);
-  if (out.task == "stop") extend_stop_if_deleted(state.ledger, out);
+  if (out.task == "stop") complete_stop_if_deleted(state, out);
   return out;
 }
 

@@ -72,9 +72,24 @@ bool is_lasting(const interlock::Ledger& ledger, const interlock::Place& obstacl
          ledger.rows.at(obstacle.machine).state == interlock::Row::State::kDown;
 }
 
-void forget_unplanned_refusals(model::Waits& refused, const model::TransitionGraph& graph) {
+/// Plans take the refused resource for active on a stopped node that has kept it under its old
+/// name. They no longer start it, and only the refusal tells why.
+bool waits_for_old_name(const interlock::Ledger& ledger, std::string_view subject,
+                        const model::Wait& wait) {
+  const interlock::Claim* const claim = find_claim(ledger, {wait.node, wait.resource});
+  return claim != nullptr && claim->deleted && claim->level != interlock::Level::kNone &&
+         ledger.rules.enforced && ledger.rows.at(wait.node).state == interlock::Row::State::kDown &&
+         ledger.rules.find(subject.substr(0, subject.find('@'))) != nullptr;
+}
+
+void forget_unplanned_refusals(const TransitionContext& state,
+                               const model::TransitionGraph& graph) {
+  model::Waits& refused = state.coordination.refused;
   if (refused.empty()) return;
   model::Waits earlier = std::exchange(refused, {});
+  for (const auto& [subject, wait] : earlier) {
+    if (waits_for_old_name(state.ledger, subject, wait)) refused.emplace(subject, wait);
+  }
   for (const model::Synapse& synapse : graph.synapses) {
     const model::GraphAction& action = synapse.action;
     if (!action.resource) continue;
@@ -132,7 +147,7 @@ void on_interlock_objection(const TransitionContext& state,
 
 std::vector<model::UnfinishedWork> hold_refused_moves(const TransitionContext& state,
                                                       const model::TransitionGraph& graph) {
-  forget_unplanned_refusals(state.coordination.refused, graph);
+  forget_unplanned_refusals(state, graph);
   std::vector<model::UnfinishedWork> held;
   if (!state.ledger.active || !state.ledger.rules.enforced) return held;
   const ActionsByResource stops = voluntary_stops(state, graph);

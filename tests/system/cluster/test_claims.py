@@ -27,9 +27,6 @@ class Claims(OperatedTest):
         self.dashboard = NodeDashboard(self.one, "--public-metrics")
         self.addCleanup(self.dashboard.stop)
         self.assertRegex(self.one.run("systole claims").stdout, r"\nservice +node2 +active +ocf:heartbeat:Dummy")
-        # With a working device, the cluster would end the refusal by fencing node2.
-        self.one.run("crm_resource --resource fencing --meta --set-parameter target-role --parameter-value Stopped")
-        self.settle()
         self.one.run("crm_attribute --name maintenance-mode --update true")
         two.stop_manager()
         self.assert_fails("crm_node --force --remove node2", "it may still run service")

@@ -68,6 +68,7 @@ systole_test(crmd_nodes_test
     membership/lost_nodes_test.cc
     membership/node_entries_test.cc
     membership/roster_test.cc
+    operations/spared_nodes_test.cc
     renumbering_test.cc
   DEPS crmd_core lib_cib_model policy_core
 )

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -155,6 +156,36 @@ class ChangingCluster : public testing::Test {
   Ids reset_;            ///< the nodes that have asked for their own reset
   bool quorate_ = true;  ///< what Corosync reports at its next change
 
+  /// Lets a test replace the exit code of an operation. The service then does not change.
+  virtual std::optional<int> intercept(std::uint32_t /*node*/, const Operation& /*operation*/) {
+    return std::nullopt;
+  }
+
+  /// A recurring monitor reports a new exit code.
+  void report_monitor(std::uint32_t node, const Operation& monitor, int code) {
+    event::OperationFinished done;
+    done.receipt = ++serial_;
+    done.result.operation = monitor;
+    done.result.call_id = static_cast<int>(serial_);
+    done.result.rc = code;
+    group_.handle(node, done);
+    run();
+  }
+
+  /// The fence device switches the node off.
+  void complete_fencing(std::uint32_t target) {
+    const auto requests = std::exchange(fencings_, {});
+    power_off({target});
+    for (const auto& [node, token] : requests) {
+      if (node == target) continue;
+      event::FenceFinished fenced;
+      fenced.token = token;
+      fenced.succeeded = true;
+      group_.handle(node, fenced);
+    }
+    run();
+  }
+
  private:
   void tell_quorum() {
     event::QuorumChanged quorum{.quorate = quorate_, .members = {}, .ring = ring_};
@@ -184,14 +215,32 @@ class ChangingCluster : public testing::Test {
     done.receipt = ++serial_;
     done.result.operation = operation;
     done.result.call_id = static_cast<int>(serial_);
+    done.result.last_rc_change = wall_seconds(group_.now());
     const bool is_web = operation.resource == "web";
-    if (operation.task == "monitor") {
+    if (const std::optional<int> code = intercept(node, operation)) {
+      done.result.rc = *code;
+    } else if (operation.task == "monitor") {
       done.result.rc = is_web && web_.contains(node) ? 0 : kNotRunning;
     } else if (is_web && operation.task == "start") {
       web_.insert(node);
     } else if (is_web) {
       web_.erase(node);
     }
+    return done;
+  }
+
+  static event::OperationFinished cancelled(std::uint32_t node,
+                                            const effect::CancelOperation& order) {
+    event::OperationFinished done;
+    Operation& operation = done.result.operation;
+    operation.transition_key = order.transition_key;
+    operation.key = order.key;
+    operation.resource = order.resource;
+    operation.task = order.task;
+    operation.interval = order.interval;
+    operation.node = base::cat("node", node);
+    operation.node_id = base::cat(node);
+    done.result.status = OpStatus::kCancelled;
     return done;
   }
 
@@ -210,6 +259,9 @@ class ChangingCluster : public testing::Test {
       }
       for (const effect::Execute& request : group_.effects<effect::Execute>(node)) {
         answers.emplace_back(node, perform(node, request.operation));
+      }
+      for (const effect::CancelOperation& order : group_.effects<effect::CancelOperation>(node)) {
+        answers.emplace_back(node, cancelled(node, order));
       }
       for (const effect::Exit& exit : group_.effects<effect::Exit>(node)) {
         exited.insert(node);

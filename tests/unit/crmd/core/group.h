@@ -224,6 +224,7 @@ class Group {
   std::map<std::uint32_t, std::vector<std::string>> checkpoints;
   std::map<std::uint32_t, std::string> handovers;
   std::map<std::uint32_t, std::vector<std::string>> claims;
+  Now now() const { return now_; }
   void pass(Milliseconds time) { now_.steady += time, now_.wall += time; }
 
  private:

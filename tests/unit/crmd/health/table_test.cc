@@ -264,6 +264,20 @@ TEST(Table, TheStatusAndCheckAgree_OnEachRuleOfTheObserver) {
   }
 }
 
+TEST(SparedNode, IsExplained_WithAWayOut) {
+  View view = healthy_view();
+  view.resources[0].blocked = true;
+  view.nodes[0].attributes["systole-spared-stop-1-web"] = "failed-before";
+  view.nodes[1].state = NodeState::kOffline;
+  view.nodes[1].attributes["systole-kept-services-1"] = "db";
+  judge(view);
+  const std::string text = policy::render::view_text(view);
+  EXPECT_THAT(text, HasSubstr("its stop has failed on a; the node was not fenced"));
+  EXPECT_THAT(text, HasSubstr("then run systole cleanup web"));
+  EXPECT_THAT(text, HasSubstr("Node b is offline, but may still run db"));
+  EXPECT_TRUE(std::ranges::all_of(view.problems, &Problem::needs_person));
+}
+
 TEST(Table, HasEachIdOnce) {
   for (const Row& row : table()) EXPECT_EQ(find_row(row.id), &row) << row.id;
 }

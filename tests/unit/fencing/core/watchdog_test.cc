@@ -320,6 +320,18 @@ TEST(Watchdog, OfAnSbdThatStoppedFollowing_IsNone_ForAFencerThatWasAwayThen) {
   EXPECT_EQ(world.only_reply().result.status, ExecutionStatus::kNoFenceDevice);
 }
 
+TEST(Watchdog, OfANodeThatHasKeptServices_IsNone_ForFencersThatNeverSawIt) {
+  World world(1, 3);
+  for (const unsigned node : {1U, 2U}) {
+    world.start(node);
+    world.cluster.state(node).configuration.node_attributes["n3"]["systole-kept-services-1"] = "db";
+  }
+  world.cluster.run(milliseconds(1000));
+  world.cluster.fence(1, "n3", Action::kReboot);
+  world.cluster.run();
+  EXPECT_EQ(world.only_reply().result.status, ExecutionStatus::kNoFenceDevice);
+}
+
 TEST(Watchdog, OfANodeWithoutSbd_IsNone) {
   World world(1, 3);
   world.start(1);

@@ -70,6 +70,18 @@ TEST_F(GuardedNode, KeepsItsService_ItHasQuorum) {
   EXPECT_THAT(reset_, IsEmpty());
 }
 
+TEST_F(GuardedNode, IsMarkedInTheConfiguration_WhileItKeepsAService) {
+  const auto is_marked = [&] {
+    return static_cast<bool>(
+        entry("3").first_child("instance_attributes", "systole-kept-services-1-3"));
+  };
+  keep_service();
+  stop_manager(3);
+  EXPECT_TRUE(is_marked());
+  start_managers({3});
+  EXPECT_FALSE(is_marked());
+}
+
 TEST_F(GuardedNode, KeepsItsService_TheOthersHaveStoppedCleanly) {
   keep_service();
   stop_manager(1);
