@@ -31,7 +31,8 @@ MISTAKES = {
     "mysql": {"binary": "/usr/bin/missing"},
     "pgsql": {"pgdata": "/srv/missing"},
     "rsyncd": {"conffile": "/etc/missing.conf"},
-    "Squid": {"squid_exe": "/usr/bin/missing", "squid_conf": "/etc/missing.conf", "squid_pidfile": "/run/squid.pid", "squid_port": "3128"},
+    "Squid": {"squid_exe": "/usr/bin/missing", "squid_conf": "/etc/missing.conf",
+              "squid_pidfile": "/run/squid.pid", "squid_port": "3128"},
 }
 
 
