@@ -322,9 +322,11 @@ TEST(Watchdog, OfAnSbdThatStoppedFollowing_IsNone_ForAFencerThatWasAwayThen) {
 
 TEST(Watchdog, OfANodeThatHasKeptServices_IsNone_ForFencersThatNeverSawIt) {
   World world(1, 3);
+  Configuration marked = world.configuration();
+  marked.node_attributes["n3"]["systole-kept-services-1"] = "db";
   for (const unsigned node : {1U, 2U}) {
     world.start(node);
-    world.cluster.state(node).configuration.node_attributes["n3"]["systole-kept-services-1"] = "db";
+    world.cluster.post(node, ConfigurationChanged{marked});
   }
   world.cluster.run(milliseconds(1000));
   world.cluster.fence(1, "n3", Action::kReboot);
