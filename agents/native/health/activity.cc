@@ -49,16 +49,15 @@ bool was_started_by_cluster(std::string_view unit) {
 
 Activity read_activity(command::Shell& shell, std::string_view units, base::Milliseconds since) {
   std::vector<std::string> argv = {
-      "/bin/systemctl",
-      "show",
-      "--property=Id,ActiveState,ControlGroup,ActiveEnterTimestampMonotonic",
-      "--",
-      "docker-*.scope",
-      "libpod-*.scope",
-      "machine-*.scope"};
+      "/bin/systemctl", "show",
+      "--property=Id,ActiveState,ControlGroup,ActiveEnterTimestampMonotonic", "--"};
+  // These may belong to other services, so they count only for a service without units.
+  if (base::trim(units).empty())
+    argv.insert(argv.end(), {"docker-*.scope", "libpod-*.scope", "machine-*.scope"});
   for (const std::string_view unit : base::split(units, " ")) {
     if (was_started_by_cluster(unit)) argv.emplace_back(unit);
   }
+  if (argv.back() == "--") return {};
   const std::string text = shell.run_program(std::move(argv)).out;
   Activity activity;
   for (std::size_t begin = 0; begin < text.size();) {

@@ -8,8 +8,8 @@
 namespace systole::health {
 
 /// Asks systemd and the kernel about the `units`, which are separated by blanks. Containers and
-/// guests have no fixed names, so those count that have started shortly before `since`, or later.
-/// What cannot be read counts as a service that runs and does nothing.
+/// guests have no fixed names, so without units, those count that have started shortly before
+/// `since`, or later. What cannot be read counts as a service that runs and does nothing.
 Activity read_activity(command::Shell& shell, std::string_view units, base::Milliseconds since);
 
 }  // namespace systole::health

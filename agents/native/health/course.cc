@@ -34,8 +34,8 @@ bool is_overdue(const Course& course, const FailedRequest& request, const Tolera
   const Milliseconds waited = request.time - course.since;
   const Milliseconds limit =
       request.is_unavailable ? std::max(course.limit, tolerance.maintenance) : course.limit;
-  return waited >= limit &&
-         (!is_working(course, request.time) || waited >= kLimitsWhileWorking * course.limit);
+  return waited >= limit && (request.is_refused || !is_working(course, request.time) ||
+                             waited >= kLimitsWhileWorking * course.limit);
 }
 
 }  // namespace

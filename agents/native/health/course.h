@@ -23,6 +23,9 @@ struct FailedRequest {
   base::Milliseconds time{};
   bool is_unavailable = false;  ///< the answer was HTTP status 503
   Activity activity{};
+  /// The answer was an HTTP error that does not ask for patience. The server has started then, and
+  /// its work is that of answering its clients.
+  bool is_refused = false;
 };
 
 struct Tolerance {

@@ -182,7 +182,12 @@ class Checker {
 
   FailedRequest examine(const lvs::Verdict& verdict) {
     const Activity activity = read_activity(shell_, call_.text("units"), course_.since);
-    return {now(), verdict.reason == "HTTP status 503", activity};
+    constexpr std::string_view kStatus = "HTTP status ";
+    const int status =
+        verdict.reason.starts_with(kStatus)
+            ? base::parse_integer<int>(verdict.reason.substr(kStatus.size())).value_or(0)
+            : 0;
+    return {now(), status == 503, activity, status != 0 && (status < 502 || status > 504)};
   }
 
   void note_pass() {

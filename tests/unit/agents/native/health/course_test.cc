@@ -31,6 +31,12 @@ class CheckCourse : public ::testing::Test {
   Reaction last_ = Reaction::kNone;
 };
 
+TEST_F(CheckCourse, AServerThatAnswersWithErrorsGetsNoMoreTimeForItsWork) {
+  begin(Phase::kStarting);
+  request_.is_refused = true;
+  EXPECT_EQ(fail_for(1h, Load::kWorking), 90s);
+}
+
 TEST_F(CheckCourse, FailsAtTheThirdFailureInARow) {
   EXPECT_EQ(fail_for(15s), 15s);
   EXPECT_EQ(last_, Reaction::kNone);
