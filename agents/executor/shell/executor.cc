@@ -269,10 +269,7 @@ void Executor::carry_out(const StartAgent& effect) {
   if (std::optional<AgentResult> early = orphans_.before_run(effect, read_clocks().steady)) {
     return agents_.decline(effect.run, *std::move(early));
   }
-  if (paused_checks_.skips(effect.agent, effect.operation, read_clocks().steady)) {
-    return agents_.decline(effect.run,
-                           {.code = model::ExitCode::kOk, .status = model::ExecutionStatus::kDone});
-  }
+  paused_checks_.before_run(effect.agent, effect.operation, read_clocks().steady);
   if (effect.operation.action != "monitor") reserve_.make_room();
   agents_.start(effect);
 }

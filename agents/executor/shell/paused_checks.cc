@@ -13,6 +13,8 @@ namespace {
 constexpr std::chrono::seconds kFirstFailureAfterPause{30};
 /// As long as the start of a check waits for the first answer.
 constexpr std::chrono::seconds kWarmUp{90};
+/// Most pauses are shorter.
+constexpr std::chrono::seconds kSilence{60};
 
 bool is_routine_check(const Agent& agent, const Operation& operation) {
   const auto expects_stopped = [](const Parameter& each) {
@@ -35,20 +37,27 @@ bool PausedChecks::is_paused(Milliseconds now) {
   return false;
 }
 
-bool PausedChecks::skips(const Agent& agent, const Operation& operation, Milliseconds now) {
-  return is_routine_check(agent, operation) && is_paused(now);
+void PausedChecks::before_run(const Agent& agent, const Operation& operation, Milliseconds now) {
+  if (is_routine_check(agent, operation)) is_paused(now);
 }
 
 AgentResult PausedChecks::after_run(const Agent& agent, const Operation& operation,
                                     AgentResult result, Milliseconds now) {
   if (!is_routine_check(agent, operation)) return result;
-  const bool was_excused = excused_.erase(operation.resource) > 0;
+  const auto earlier = excused_.extract(operation.resource);
+  const bool was_excused = !earlier.empty();
   if (result.code == model::ExitCode::kOk || result.inconclusive) return result;
   const bool is_excused =
       is_paused(now) ||
       (last_pause_ && now - *last_pause_ < (was_excused ? kWarmUp : kFirstFailureAfterPause));
   if (!is_excused) return result;
-  excused_.insert(operation.resource);
+  const Milliseconds since = was_excused ? earlier.mapped() : now;
+  excused_.emplace(operation.resource, since);
+  if (now - since >= kSilence) {
+    result.code = model::ExitCode::kDegraded;
+    result.status = model::ExecutionStatus::kDone;
+    return result;
+  }
   return {.code = model::ExitCode::kOk,
           .status = model::ExecutionStatus::kDone,
           .run_time = result.run_time};

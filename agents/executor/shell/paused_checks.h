@@ -1,7 +1,7 @@
 #pragma once
 
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -18,9 +18,9 @@ class PausedChecks {
   explicit PausedChecks(std::string folder = std::string(model::kPausesFolder))
       : folder_(std::move(folder)) {}
 
-  /// Whether the operation is a check that must count as passed, without a run.
-  bool skips(const Agent& agent, const Operation& operation, Milliseconds now);
-  /// A program may need time to answer after its pause. Returns success for such a failure.
+  void before_run(const Agent& agent, const Operation& operation, Milliseconds now);
+  /// Returns success for a check that fails during a pause or soon after it. If that goes on for a
+  /// minute, the result is "degraded", because the pause may not be the cause.
   AgentResult after_run(const Agent& agent, const Operation& operation, AgentResult result,
                         Milliseconds now);
 
@@ -28,8 +28,8 @@ class PausedChecks {
   bool is_paused(Milliseconds now);
 
   std::string folder_;
-  std::optional<Milliseconds> last_pause_;  ///< when a check last met one
-  std::set<std::string> excused_;           ///< the checks that have been failing since then
+  std::optional<Milliseconds> last_pause_;       ///< when a check last met one
+  std::map<std::string, Milliseconds> excused_;  ///< the failing checks, and since when
 };
 
 }  // namespace systole::executor

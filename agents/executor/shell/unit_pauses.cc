@@ -9,6 +9,7 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/model/start_condition.h"
+#include "lib/process/file.h"
 #include "lib/process/fresh_marker.h"
 #include "lib/process/unique_fd.h"
 
@@ -25,11 +26,14 @@ bool can_pause(std::string_view unit) {
   return !unit.ends_with(".mount") && !unit.ends_with(".automount");
 }
 
-bool is_locked(const std::string& path) {
+/// The process that has locked the file. Its id is 0 if it is in another namespace.
+std::optional<pid_t> lock_holder(const std::string& path) {
   const process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   struct flock lock = {};
   lock.l_type = F_RDLCK;
-  return file && fcntl(file.get(), F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+  if (!file || fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK)
+    return std::nullopt;
+  return lock.l_pid;
 }
 
 }  // namespace
@@ -46,8 +50,18 @@ bool UnitPauses::is_left_to_people(const std::string& unit) const {
          access(model::permit_path(settings_.maintenance_permits, unit).c_str(), F_OK) == 0;
 }
 
+/// apt also holds the locks while it downloads or waits for an answer, so it counts only between
+/// two runs of dpkg.
 bool UnitPauses::are_packages_changing() const {
-  return std::ranges::any_of(settings_.package_locks, is_locked);
+  bool is_locked = false;
+  for (const std::string& path : settings_.package_locks) {
+    const std::optional<pid_t> holder = lock_holder(path);
+    if (!holder) continue;
+    is_locked = true;
+    const std::string name = process::read_file(base::cat("/proc/", *holder, "/comm")).value_or("");
+    if (!name.starts_with("apt")) last_package_work_ = Clock::now();
+  }
+  return is_locked && Clock::now() - last_package_work_ <= settings_.grace;
 }
 
 bool UnitPauses::is_due(const Pause& pause) const {
@@ -141,6 +155,8 @@ void UnitPauses::review() {
   bool waits = false;
   for (auto& [name, unit] : units_) {
     if (!unit.pause) continue;
+    // This also notices a dpkg that runs before the grace has ended.
+    static_cast<void>(are_packages_changing());
     if (is_left_to_people(name)) {
       end(name, unit);
       due.push_back(name);

@@ -83,6 +83,7 @@ class UnitPauses {
   PauseSettings settings_;
   Due due_;
   std::map<std::string, Unit> units_;
+  mutable Clock::time_point last_package_work_{};
   daemon::Timer review_;
 };
 

@@ -199,15 +199,19 @@ TEST_F(PauseTest, ChecksRest_AndThenHaveSomeTimeToPass) {
            ExitCode::kOk;
   };
   begin(1h);
-  EXPECT_FALSE(checks.skips(url, monitor("slow"), 0s));
   EXPECT_TRUE(fails("slow", 0s));
   stop_on_request();
   run();
-  EXPECT_TRUE(checks.skips(url, monitor("slow"), 10s));
-  EXPECT_FALSE(checks.skips({"ocf", "systole", "ip"}, monitor("address"), 10s));
+  EXPECT_FALSE(fails("hung", -50s));
+  EXPECT_EQ(checks.after_run(url, monitor("hung"), {.code = ExitCode::kGenericError}, 10s).code,
+            ExitCode::kDegraded);
+  EXPECT_EQ(checks
+                .after_run({"ocf", "systole", "ip"}, monitor("address"),
+                           {.code = ExitCode::kGenericError}, 10s)
+                .code,
+            ExitCode::kGenericError);
   systemd_.set_state("web.service", "active", kJob);
   run();
-  EXPECT_FALSE(checks.skips(url, monitor("slow"), 15s));
   EXPECT_FALSE(fails("slow", 25s));
   EXPECT_FALSE(fails("slow", 80s));
   EXPECT_TRUE(fails("other", 80s));
