@@ -23,14 +23,14 @@ process::Command nft_command(std::string script) {
   return {.argv = {"/usr/sbin/nft", "--file", "-"}, .input = std::move(script)};
 }
 
-base::Result<bool> table_has_rules() {
+base::Result<bool> table_has_rules(const std::set<netlink::IpAddress>& addresses) {
   auto socket = netlink::Socket::open(netlink::Protocol::kNetfilter);
   if (!socket) return socket.error();
   netlink::Request request(
       NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETRULE, NLM_F_DUMP,
       nfgenmsg{.nfgen_family = NFPROTO_INET, .version = NFNETLINK_V0, .res_id = 0});
   request.put_string(NFTA_RULE_TABLE, kUdpTable);
-  request.put_string(NFTA_RULE_CHAIN, "output");
+  request.put_string(NFTA_RULE_CHAIN, udp_marker_chain(addresses));
   const auto rules = socket->query(request);
   if (!rules) return netlink::failed_to("list the rules of nftables", rules.error());
   return !rules->empty();
@@ -80,7 +80,7 @@ void UdpAnswers::review() {
   }
   // Our own scripts cause notifications too, so only the table itself shows that it is gone.
   const base::Result<void> subscribed = subscribe();
-  const base::Result<bool> exists = subscribed ? table_has_rules() : subscribed.error();
+  const base::Result<bool> exists = subscribed ? table_has_rules(configured_) : subscribed.error();
   if (!exists) return retry_later(exists.error().message);
   std::string script;
   if (!std::ranges::includes(configured_, installed_)) script = udp_table_removal();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 
 namespace systole::tickler {
@@ -70,6 +71,12 @@ std::string answer_rules(const netlink::IpAddress& address) {
 
 }  // namespace
 
+std::string udp_marker_chain(const std::set<netlink::IpAddress>& addresses) {
+  std::string text;
+  for (const netlink::IpAddress& address : addresses) text += address.text() + " ";
+  return cat("addresses_", base::fnv1a(text) % 1'000'000'000);
+}
+
 std::string udp_rules(const std::set<netlink::IpAddress>& addresses) {
   std::string sets;
   std::string requests;
@@ -83,7 +90,7 @@ std::string udp_rules(const std::set<netlink::IpAddress>& addresses) {
   // tracking and the firewall see it, and is routed again with its new source.
   return cat("add table inet ", kUdpTable, "\nflush table inet ", kUdpTable, "\ntable inet ",
              kUdpTable, " {\n", sets, "chain requests {\n", requests, "}\nchain answers {\n",
-             answers, "}\n", R"(chain input {
+             answers, "}\nchain ", udp_marker_chain(addresses), " {\nreturn\n}\n", R"(chain input {
 type filter hook input priority 200;
 meta l4proto udp socket wildcard 1 jump requests
 }

@@ -26,4 +26,8 @@ std::string udp_client_removal(const netlink::IpAddress& address);
 /// Deletes the table if it exists.
 std::string udp_table_removal();
 
+/// The chain that has a rule only in the table for these addresses. A saved firewall can bring back
+/// the table of earlier ones.
+std::string udp_marker_chain(const std::set<netlink::IpAddress>& addresses);
+
 }  // namespace systole::tickler
