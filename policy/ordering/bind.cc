@@ -5,8 +5,22 @@
 #include "policy/ordering/inputs.h"
 #include "policy/ordering/orderer.h"
 #include "policy/status/queries.h"
+#include "policy/status/spared_nodes.h"
 
 namespace systole::policy {
+namespace {
+
+/// A typing error in a new member must not keep the rest of its service from being recovered, or
+/// its node from shutting down. The member's claim still prevents a second start of it.
+bool would_wait_for_mistake(const Status& status, const Action& first, const Action& then) {
+  const bool goes_down =
+      then.task == Task::kStop || then.task == Task::kStopped || then.task == Task::kDemote;
+  return first.task == Task::kStop && goes_down && first.resource && first.node &&
+         first.resource != then.resource &&
+         is_blocked_mistake(status, *first.resource, *first.node);
+}
+
+}  // namespace
 
 /// The actions that a side means, to the end of `out`.
 void Orderer::find_all(const Side& side, std::vector<ActionId>& out) const {
@@ -57,6 +71,7 @@ void Orderer::bind(const StoredRelation& stored) {
     for (const ActionId then : thens_) {
       effect::Bits effects = stored.effects;
       const Action& a = plan_.action(first);
+      if (would_wait_for_mistake(status_, a, plan_.action(then))) continue;
       if (a.abort_migration && a.resource == plan_.action(then).resource) {
         effects &= ~effect::kFirstImpliesThen;
       }

@@ -6,6 +6,7 @@
 #include "policy/status/history_entry.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
+#include "policy/status/spared_nodes.h"
 
 namespace systole::policy {
 
@@ -132,6 +133,8 @@ void apply_strategy(HistoryEntry& entry, OnFail on_fail, bool active) {
     case OnFail::kBlock:
       rsc.managed = false;
       rsc.blocked = true;
+      // Its ban from this node must not move what works there.
+      if (is_blocked_mistake(status, entry.id, entry.node)) rsc.critical = false;
       break;
     case OnFail::kBan:
       adjust(status, entry.id, entry.node,

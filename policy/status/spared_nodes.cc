@@ -26,4 +26,17 @@ bool is_stop_spared(const Status& status, RscId id, NodeId node) {
          !base::equal_ignoring_case(meta.value_or("on-fail", ""), "fence");
 }
 
+bool is_blocked_mistake(const Status& status, RscId id, NodeId node) {
+  const Resource& resource = status.resource(id);
+  return resource.blocked &&
+         std::ranges::any_of(resource.history,
+                             [&](const HistoryLink& link) {
+                               return link.node == node &&
+                                      status.node(node).attributes.value_or(
+                                          model::spared_stop_attribute(link.entry->id), "") ==
+                                          model::kNeverWorked;
+                             }) &&
+         is_stop_spared(status, id, node);
+}
+
 }  // namespace systole::policy

@@ -26,7 +26,9 @@ std::string kept_services_text(const interlock::Ledger& ledger, const std::strin
   if (row == ledger.rows.end() || row->second.state != interlock::Row::State::kDown) return {};
   std::set<std::string> ids;
   for (const auto& [id, claim] : row->second.claims) {
-    if (claim.level != interlock::Level::kNone) ids.emplace(model::without_instance(id));
+    const bool is_mistake = claim.deleted && !claim.has_run;
+    if (claim.level != interlock::Level::kNone && !is_mistake)
+      ids.emplace(model::without_instance(id));
   }
   std::vector<std::string> names(ids.begin(), ids.end());
   if (names.size() <= kMostNamedServices) return base::join(names, ", ");
