@@ -1,6 +1,6 @@
 """A requested stop of Docker, as by its package, is a pause of the project and no failure.
 
-The rules and the folder are those that the executor has for units (agents/executor/shell/unit_pauses.h). It skips the node's
+The rules and the folder are those that the executor has for units (agents/executor/shell/unit_pauses.h). It excuses the node's
 health checks while the folder has a recent file."""
 
 import contextlib

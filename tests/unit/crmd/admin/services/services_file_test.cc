@@ -20,6 +20,9 @@ constexpr std::string_view kHead = "version: 1\nservices:\n";
 constexpr std::string_view kWeb =
     "  web:\n    address: 192.0.2.100\n    unit: nginx\n    check: http://192.0.2.100/\n";
 
+constexpr std::string_view kWebOfRelease4 =
+    "  web:\n    address: 192.0.2.100/eth1\n    unit: nginx\n    check: http://192.0.2.100/\n";
+
 std::string replaced(std::string text, std::string_view old, std::string_view with) {
   for (std::size_t at = text.find(old); at != std::string::npos;
        at = text.find(old, at + with.size()))
@@ -161,7 +164,7 @@ TEST(ServicesFile, GeneratedServicesArePrintedAsTheyWereApplied) {
 
 TEST(ServicesFile, ServicesOfRelease4AreExpressedWithoutSecrets) {
   const Configured cluster = Configured::of_release_4();
-  EXPECT_THAT(cluster.printed(), testing::StartsWith(cat(kHead, kWeb, "  proxy:")));
+  EXPECT_THAT(cluster.printed(), testing::StartsWith(cat(kHead, kWebOfRelease4, "  proxy:")));
   EXPECT_THAT(cluster.printed(), Not(HasSubstr("cannot express")));
   EXPECT_THAT(cluster.printed(), HasSubstr("passwd=****"));
   cluster.expect_round_trip();
@@ -332,7 +335,7 @@ TEST(ChangedService, GainsAndLosesCompanions) {
   const std::string before = cluster.text();
   EXPECT_EQ(cluster.change("web", "needs: [one, two]"), "");
   EXPECT_EQ(cluster.change("web", "unit: nginx", {"one"}), "");
-  EXPECT_THAT(cluster.printed(), HasSubstr(cat(kWeb, "    needs: two\n")));
+  EXPECT_THAT(cluster.printed(), HasSubstr(cat(kWebOfRelease4, "    needs: two\n")));
   EXPECT_THAT(cluster.text(), HasSubstr("web-needs-reachable"));
   EXPECT_EQ(cluster.change("web", "", {"two"}), "");
   EXPECT_EQ(cluster.text(), before);
