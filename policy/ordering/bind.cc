@@ -13,11 +13,15 @@ namespace {
 /// A typing error in a new member must not keep the rest of its service from being recovered, or
 /// its node from shutting down. The member's claim still prevents a second start of it.
 bool would_wait_for_mistake(const Status& status, const Action& first, const Action& then) {
-  const bool goes_down =
-      then.task == Task::kStop || then.task == Task::kStopped || then.task == Task::kDemote;
-  return first.task == Task::kStop && goes_down && first.resource && first.node &&
-         first.resource != then.resource &&
-         is_blocked_mistake(status, *first.resource, *first.node);
+  if (first.task != Task::kStop || !first.resource || !first.node ||
+      first.resource == then.resource)
+    return false;
+  const std::optional<RscId> group = status.resource(*first.resource).parent;
+  const bool waits = then.task == Task::kStop || then.task == Task::kStopped ||
+                     then.task == Task::kDemote ||
+                     (then.task == Task::kStart && group && then.resource &&
+                      status.resource(*then.resource).parent == group);
+  return waits && is_blocked_mistake(status, *first.resource, *first.node);
 }
 
 }  // namespace

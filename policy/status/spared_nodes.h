@@ -13,7 +13,8 @@ bool has_kept_services(const Node& node);
 /// Whether a failed stop of the primitive on the node blocks it, where the default is a fencing.
 bool is_stop_spared(const Status& status, RscId id, NodeId node);
 
-/// Whether such a stop blocks a primitive that has never worked. Nothing that works needs it then.
+/// Whether such a stop blocks a primitive that has never worked, and whose agent refuses its
+/// parameters. Nothing of it runs then.
 bool is_blocked_mistake(const Status& status, RscId id, NodeId node);
 
 }  // namespace systole::policy

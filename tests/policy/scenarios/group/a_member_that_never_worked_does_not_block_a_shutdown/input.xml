@@ -1,4 +1,4 @@
-<!-- typo has never worked, and its stop has failed. Now alpha shuts down. -->
+<!-- typo has never worked, and its agent refuses the stop. Now alpha shuts down. -->
 <cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
   <configuration>
     <crm_config/>
@@ -31,7 +31,7 @@
             <lrm_rsc_op id="web_last_0" operation_key="web_start_0" operation="start" transition-key="1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
           </lrm_resource>
           <lrm_resource id="typo" class="ocf" provider="test" type="Agent">
-            <lrm_rsc_op id="typo_last_0" operation_key="typo_stop_0" operation="stop" transition-key="1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:1;1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="1" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+            <lrm_rsc_op id="typo_last_0" operation_key="typo_stop_0" operation="stop" transition-key="1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:5;1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="5" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
           </lrm_resource>
         </lrm_resources>
       </lrm>
