@@ -64,14 +64,25 @@ std::string boot_of(const OperationContext& state, const std::string& machine) {
                        : remote_incarnation(state.operations, machine));
 }
 
+bool is_refusal(const OperationResult& result) {
+  using model::ExitCode;
+  const auto code = static_cast<ExitCode>(result.rc);
+  return code == ExitCode::kInvalidArgument || code == ExitCode::kNotInstalled ||
+         code == ExitCode::kNotConfigured;
+}
+
 /// Enters the failure in the track record. Returns why the node is spared, or an empty text.
-std::string_view weigh_failed_stop(const OperationContext& state, const Operation& stop,
+std::string_view weigh_failed_stop(const OperationContext& state, const OperationResult& result,
                                    std::int64_t now) {
+  const Operation& stop = result.operation;
   const interlock::Claim* const claim = find_claim(state.ledger, {stop.node, stop.resource});
   const bool is_claimed =
       claim != nullptr && claim->level != interlock::Level::kNone && !claim->assumed;
   // Nothing is recovered by a fencing for a deleted resource that has not run on that node.
   if (is_claimed && claim->deleted && !claim->has_run) return model::kNeverWorked;
+  // The node lacks what the resource needs, such as an interface, and would lack it after a boot
+  // too.
+  if (is_claimed && !claim->has_run && is_refusal(result)) return model::kNeverWorked;
   const std::optional<std::int64_t> since = working_since(
       state.replica, stop.resource, is_claimed ? claim->service : interlock::service_of(stop));
   if (!since) return model::kNeverWorked;
@@ -116,7 +127,7 @@ void judge_failed_stop(const OperationContext& state, const message::Result& mes
   const bool would_fence = fencing_enabled(state.replica) && is_gated(state.ledger.rules, stop) &&
                            !rule.bundled && !rule.has_stop_policy && !rule.ignores_failed_stop;
   const std::string_view reason =
-      would_fence ? weigh_failed_stop(state, stop, wall_seconds(message.now)) : "";
+      would_fence ? weigh_failed_stop(state, message.result, wall_seconds(message.now)) : "";
   const std::string attribute = model::spared_stop_attribute(stop.resource);
   if (reason.empty()) {
     delete_attribute(state, stop.node, attribute);

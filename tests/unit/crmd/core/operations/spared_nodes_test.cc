@@ -18,6 +18,7 @@ using testing::SizeIs;
 /// "web" runs on node2 of three. The agent of "route" fails with the parameter device=wrong.
 class SparedNodes : public ChangingCluster {
  protected:
+  static constexpr int kNotInstalled = 5;
   static constexpr int kStopped = 7;
 
   void SetUp() override { create(3, "node2"); }
@@ -84,6 +85,7 @@ class SparedNodes : public ChangingCluster {
     if (is_recurring(operation)) monitors_[node] = operation;
     if (operation.task == "stop") stop_timeouts_.push_back(operation.timeout);
     const std::string task = is_probe(operation) ? "probe" : operation.task;
+    if (node == unequipped_ && refusing_.contains(task)) return kNotInstalled;
     if (failing_.contains(task) || (is_wrong && refusing_.contains(task))) return 1;
     if (task == "start") routes_.insert(node);
     if (task == "stop") routes_.erase(node);
@@ -92,6 +94,7 @@ class SparedNodes : public ChangingCluster {
 
   Names refusing_ = {"start", "stop"};  ///< the tasks that fail with the wrong parameter
   Names failing_;                       ///< and with any parameter
+  std::uint32_t unequipped_ = 0;        ///< a node that lacks the right device too
   Ids routes_;
   std::map<std::uint32_t, Operation> monitors_;
   std::vector<Milliseconds> stop_timeouts_;
@@ -105,6 +108,17 @@ TEST_F(SparedNodes, WrongResource_IsBlockedAndKeepsItsClaim) {
   EXPECT_EQ(claims_of("route"), Names{"node2"});
   EXPECT_THAT(stop_timeouts_, SizeIs(1));
   EXPECT_EQ(web_stops_, 0);
+}
+
+TEST_F(SparedNodes, NodeThatLacksWhatAResourceNeeds_IsNotFenced) {
+  add_route("right");
+  unequipped_ = 3;
+  change("cib_modify", "constraints",
+         "<rsc_location id='route-home' node='node3' score='INFINITY'/>");
+  run();
+  EXPECT_THAT(fenced_, IsEmpty());
+  EXPECT_EQ(spared(3), model::kNeverWorked);
+  EXPECT_EQ(claims_of("route"), Names{"node3"});
 }
 
 TEST_F(SparedNodes, WrongResource_StartsWhenItIsCorrected) {
