@@ -44,7 +44,7 @@ bool is_left_to_people(const interlock::Ledger& ledger, const std::string& id) {
 }  // namespace
 
 HostWatch::HostWatch(Context context)
-    : context_(std::move(context)), active_(context_.loop, [this] { review_later(); }) {}
+    : context_(std::move(context)), active_(context_.loop, [this] { note_unit_change(); }) {}
 
 HostWatch::~HostWatch() {
   replace_markers(context_.marker_folder, model::kPermitPrefix, {});
@@ -54,6 +54,15 @@ HostWatch::~HostWatch() {
 void HostWatch::note_change() {
   if (context_.controller.synchronized()) read_configuration();
   if (!units_.empty() || !has_lasting_permits_) review_later();
+}
+
+/// The end of a restart is published at once, because the status shows the service as down.
+void HostWatch::note_unit_change() {
+  review_later();
+  if (restarting_.empty() || !context_.controller.synchronized()) return;
+  const Names present = restarting_resources();
+  std::erase_if(restarting_, [&](const std::string& id) { return !present.contains(id); });
+  publish(model::kRestartingAttribute, restarting_);
 }
 
 void HostWatch::review_later() {
@@ -141,7 +150,8 @@ void HostWatch::review() {
   permit_unmanaged_units();
   give_list_to_observer();
   publish(model::kStrayUnitsAttribute, stray_units());
-  publish(model::kRestartingAttribute, restarting_resources());
+  restarting_ = restarting_resources();
+  publish(model::kRestartingAttribute, restarting_);
 }
 
 HostWatch::Names HostWatch::stray_units() const {

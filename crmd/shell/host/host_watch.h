@@ -49,6 +49,7 @@ class HostWatch {
  private:
   using Names = std::set<std::string>;
 
+  void note_unit_change();
   void review_later();
   void review();
   void read_configuration();
@@ -70,6 +71,7 @@ class HostWatch {
   std::optional<Names> lifted_;       ///< the units whose permits for a maintenance exist
   bool has_lasting_permits_ = false;  ///< for this configuration
   daemon::Timer review_;
+  Names restarting_;  ///< as last published
   executor::ActiveUnits active_;
   Worker worker_;  ///< for the files that are on a disk
 };
