@@ -183,8 +183,8 @@ ExitCode report_no_connection(const client::CibSource& source, const base::Error
   return cli::exit_code_for(told.code);
 }
 
-/// pcs reads with --local, and writes with --verbose. Other callers keep a plain replacement,
-/// because a script that restores its backup means to undo everything since.
+/// pcs reads with --local, and writes with --verbose and --xml-pipe. Other callers keep a plain
+/// replacement, because a script that restores its backup means to undo everything since.
 base::Result<client::CibAnswer> call_cluster(client::CibClient& cib, const client::CibCall& call,
                                              const CommandLine& line) {
   if (call.operation == Operation::kQuery) {
@@ -198,7 +198,9 @@ base::Result<client::CibAnswer> call_cluster(client::CibClient& cib, const clien
     return answer;
   }
   CallerReads reads;
-  const auto edit = line.verbosity > 0 ? find_edit(call, reads.configurations()) : std::nullopt;
+  const auto edit = line.verbosity > 0 && line.has(kXmlPipe)
+                        ? find_edit(call, reads.configurations())
+                        : std::nullopt;
   auto answer = edit ? write_merged(cib, call, *edit) : cib.call(call);
   if (!answer || !answer->verdict) return answer;
   reads.clear();
