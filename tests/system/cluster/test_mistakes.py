@@ -108,3 +108,31 @@ class Mistakes(OperatedTest):
         self.settle()
         self.assertEqual(self.problems("resource_blocked"), [])
         self.assert_undisturbed()
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_a_group_stays_and_recovers_beside_a_wrong_member(self):
+        """The route is appended to a group that runs."""
+        first = primitive("first", "Dummy", {}).replace('interval="10s"', 'interval="1s"')
+        sticky = '<meta_attributes id="m"><nvpair id="m-stay" name="resource-stickiness" value="100"/></meta_attributes>'
+        self.one.run("cibadmin", "--create", "--scope", "resources", "--xml-text", f'<group id="shop">{sticky}{first}</group>')
+        self.settle()
+        home, state = self.lab.node(*self.where("first")), "/run/resource-agents/Dummy-first.state"
+        started = home.run(f"stat --format=%i,%y {state}").stdout
+        self.one.run("cibadmin", "--create", "--xpath", "//group[@id='shop']", "--xml-text",
+                     primitive("route", "Route", WRONG_ROUTE))
+        self.until(lambda: self.problems("resource_blocked"), "the route is blocked")
+        self.settle()
+        self.assertEqual(home.run(f"stat --format=%i,%y {state}").stdout, started)
+        home.run(f"rm {state}")
+        self.until(lambda: home.succeeds(f"test -e {state}"), "the first member has restarted")
+        self.assert_undisturbed()
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_a_node_that_lacks_an_interface_is_not_fenced(self):
+        """The route has worked on the other node."""
+        self.one.run("ip link add link eth0 name eth7 type macvlan && ip link set eth7 up")
+        self.add("route", "Route", WRONG_ROUTE)
+        self.one.run("crm_resource --resource route --ban --node node1")
+        self.until(lambda: self.problems("resource_blocked"), "the route is blocked")
+        self.settle()
+        self.assert_undisturbed()
