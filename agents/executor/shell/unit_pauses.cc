@@ -59,7 +59,9 @@ bool UnitPauses::are_packages_changing() const {
     if (!holder) continue;
     is_locked = true;
     const std::string name = process::read_file(base::cat("/proc/", *holder, "/comm")).value_or("");
-    if (!name.starts_with("apt")) last_package_work_ = Clock::now();
+    if (name.starts_with("apt")) continue;
+    last_package_work_ = Clock::now();
+    return true;
   }
   return is_locked && Clock::now() - last_package_work_ <= settings_.grace;
 }
