@@ -16,6 +16,7 @@
 #include "lib/model/pauses.h"
 #include "lib/model/start_condition.h"
 #include "lib/model/unit_restarts.h"
+#include "lib/ocf/agent.h"
 #include "lib/ocf/unit_name.h"
 #include "lib/process/file.h"
 
