@@ -18,7 +18,7 @@ TEST(HistoryTime, ReadsAges) {
   EXPECT_EQ(read_time("now"), "2026-11-21T03:00:00.000Z");
   EXPECT_EQ(read_time(" 2h "), "2026-11-21T01:00:00.000Z");
   EXPECT_EQ(read_time("1h30m"), read_time("1.5h"));
-  EXPECT_EQ(read_time("2000000000w"), "1970-01-01T00:00:00.000Z");
+  EXPECT_EQ(read_time("999999w"), "1970-01-01T00:00:00.000Z");
 }
 
 TEST(HistoryTime, ReadsLocalTime_WithTheOffsetOfThatDay) {

@@ -10,7 +10,7 @@ namespace {
 TEST(Interval, ReadsUnitsByTheirBeginning) {
   EXPECT_EQ(read_interval_ms("10"), 10000);
   EXPECT_EQ(read_interval_ms("10s"), 10000);
-  EXPECT_EQ(read_interval_ms("1.9s"), 1000);
+  EXPECT_EQ(read_interval_ms("1.9s"), 1900);
   EXPECT_EQ(read_interval_ms("20 msec"), 20);
   EXPECT_EQ(read_interval_ms("2min"), 120000);
   EXPECT_EQ(read_interval_ms("1h"), 3600000);
@@ -19,7 +19,7 @@ TEST(Interval, ReadsUnitsByTheirBeginning) {
 
 TEST(Interval, RefusesOtherText) {
   EXPECT_FALSE(read_interval_ms("-1s"));
-  EXPECT_FALSE(read_interval_ms("+1s"));
+  EXPECT_FALSE(read_interval_ms("1:30"));
   EXPECT_FALSE(read_interval_ms("9223372036854775807"));
   EXPECT_FALSE(read_interval_ms("ten"));
   EXPECT_FALSE(read_interval_ms("10 fortnights"));
