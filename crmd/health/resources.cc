@@ -79,6 +79,7 @@ bool is_left_alone_itself(const View& view, const Resource& resource) {
 
 std::string why_not_fenced(std::string_view reason) {
   if (reason == model::kNeverWorked) return "the resource has never worked with these settings";
+  if (reason == model::kRefused) return "the resource has never worked there with these settings";
   if (reason == model::kLastNode) return "it is the last node";
   return cat("this stop has already failed in the last ", model::kFencingPause.count(), " hours");
 }
@@ -98,7 +99,7 @@ Found spared_stop(const View& view, const Resource& resource) {
                          cat("systole claims release ", resource.id, " ", node.name));
     }
     return repaired_by(text,
-                       mark->second == model::kNeverWorked
+                       mark->second == model::kNeverWorked || mark->second == model::kRefused
                            ? "correct its settings or delete it; after another repair,"
                            : "repair or stop it by hand, then",
                        cat("systole cleanup ", resource.configured_id));

@@ -28,19 +28,10 @@ bool is_stop_spared(const Status& status, RscId id, NodeId node) {
 
 /// After a timeout or a general error, the member may have started a process that uses the others.
 bool is_blocked_mistake(const Status& status, RscId id, NodeId node) {
-  const auto is_refused_stop = [](const model::HistoryOperation& op) {
-    return op.operation == "stop" && (op.rc == rc::kInvalidParameter ||
-                                      op.rc == rc::kNotInstalled || op.rc == rc::kNotConfigured);
-  };
-  const auto may_have_run = [](const model::HistoryOperation& op) {
-    return op.rc == rc::kOk || op.status == op_status::kTimeout;
-  };
   const auto shows_mistake = [&](const HistoryLink& link) {
     const std::string attribute = model::spared_stop_attribute(link.entry->id);
     return link.node == node &&
-           status.node(node).attributes.value_or(attribute, "") == model::kNeverWorked &&
-           std::ranges::any_of(link.entry->operations, is_refused_stop) &&
-           std::ranges::none_of(link.entry->operations, may_have_run);
+           status.node(node).attributes.value_or(attribute, "") == model::kRefused;
   };
   const Resource& resource = status.resource(id);
   return resource.blocked && std::ranges::any_of(resource.history, shows_mistake) &&

@@ -80,8 +80,10 @@ std::string_view weigh_failed_stop(const OperationContext& state, const Operatio
       claim != nullptr && claim->level != interlock::Level::kNone && !claim->assumed;
   // Nothing is recovered by a fencing for a deleted resource that has not run on that node.
   if (is_claimed && claim->deleted && !claim->has_run) return model::kNeverWorked;
-  // The node lacks what the resource needs, such as an interface, and would lack it after a boot
-  // too.
+  // The node lacks what the resource needs, such as an interface, and a boot would not change that.
+  const auto earlier =
+      state.attributes.table.value(model::spared_stop_attribute(stop.resource), stop.node);
+  if (is_claimed && !claim->has_run && earlier == model::kRefused) return model::kRefused;
   if (is_claimed && !claim->has_run && is_refusal(result)) return model::kNeverWorked;
   const std::optional<std::int64_t> since = working_since(
       state.replica, stop.resource, is_claimed ? claim->service : interlock::service_of(stop));
@@ -159,6 +161,12 @@ void judge_result(const OperationContext& state, const message::Result& message)
   if (!keeps_track_records(state) || !record_of_place(state.replica, place)) return;
   if (operation.task == "stop" && is_failure(message.result)) {
     judge_failed_stop(state, message);
+    return;
+  }
+  // Many agents validate their parameters only at the start, and fail a stop with a general error.
+  if (operation.task == "start" && is_refusal(message.result) && is_failure(message.result)) {
+    set_attribute(state, place.machine, model::spared_stop_attribute(place.resource),
+                  std::string(model::kRefused));
     return;
   }
   if (is_spared(state, place) && !has_failed_stop(record_of_place(state.replica, place)))

@@ -77,7 +77,7 @@ class Mistakes(OperatedTest):
         """The status names a way out of each, and that way works."""
         self.add("route", "Route", WRONG_ROUTE)
         [blocked] = self.problems("resource_blocked")
-        self.assertIn("never worked with these settings (correct its settings or delete it", blocked)
+        self.assertIn("never worked there with these settings (correct its settings or delete it", blocked)
         self.assertIn("Start route", self.one.run("systole cleanup route --yes", check=False).stdout)
         self.until(lambda: self.problems("resource_blocked"), "the route is blocked again")
         self.one.run("crm_resource --resource route --set-parameter device --parameter-value lo")

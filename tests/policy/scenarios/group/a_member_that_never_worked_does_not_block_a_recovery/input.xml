@@ -1,4 +1,4 @@
-<!-- typo has never worked, and its agent refuses the stop. Now web has crashed. -->
+<!-- typo has never worked, and its agent has refused the start. Now web has crashed. -->
 <cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
   <configuration>
     <crm_config/>
@@ -41,7 +41,7 @@
       </lrm>
       <transient_attributes id="alpha">
         <instance_attributes id="status-alpha">
-          <nvpair id="alpha-systole-spared-stop-1-typo" name="systole-spared-stop-1-typo" value="never-worked"/>
+          <nvpair id="alpha-systole-spared-stop-1-typo" name="systole-spared-stop-1-typo" value="refused"/>
           <nvpair id="alpha-start" name="fail-count-typo#start_0" value="INFINITY"/>
           <nvpair id="alpha-stop" name="fail-count-typo#stop_0" value="INFINITY"/>
         </instance_attributes>

@@ -1,4 +1,4 @@
-<!-- typo has never worked, and its agent refuses the stop. Now alpha shuts down. -->
+<!-- typo has never worked, and its agent has refused the start. Now alpha shuts down. -->
 <cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
   <configuration>
     <crm_config/>
@@ -37,7 +37,7 @@
       </lrm>
       <transient_attributes id="alpha">
         <instance_attributes id="status-alpha">
-          <nvpair id="alpha-systole-spared-stop-1-typo" name="systole-spared-stop-1-typo" value="never-worked"/>
+          <nvpair id="alpha-systole-spared-stop-1-typo" name="systole-spared-stop-1-typo" value="refused"/>
           <nvpair id="alpha-shutdown" name="shutdown" value="1700000000"/>
         </instance_attributes>
       </transient_attributes>

@@ -85,7 +85,7 @@ class SparedNodes : public ChangingCluster {
     if (is_recurring(operation)) monitors_[node] = operation;
     if (operation.task == "stop") stop_timeouts_.push_back(operation.timeout);
     const std::string task = is_probe(operation) ? "probe" : operation.task;
-    if (node == unequipped_ && refusing_.contains(task)) return kNotInstalled;
+    if (node == unequipped_ && refusing_.contains(task)) return task == "start" ? kNotInstalled : 1;
     if (failing_.contains(task) || (is_wrong && refusing_.contains(task))) return 1;
     if (task == "start") routes_.insert(node);
     if (task == "stop") routes_.erase(node);
@@ -117,7 +117,7 @@ TEST_F(SparedNodes, NodeThatLacksWhatAResourceNeeds_IsNotFenced) {
          "<rsc_location id='route-home' node='node3' score='INFINITY'/>");
   run();
   EXPECT_THAT(fenced_, IsEmpty());
-  EXPECT_EQ(spared(3), model::kNeverWorked);
+  EXPECT_EQ(spared(3), model::kRefused);
   EXPECT_EQ(claims_of("route"), Names{"node3"});
 }
 
