@@ -67,7 +67,8 @@ class Access(ClusterTest):
         self.wait_for_replicas()
         found = set()
         for node in self.lab.nodes:
-            text = node.run("cibadmin", "--query", "--local", "--xpath", f"/cib/configuration//*[@id='{pair}']").stdout
+            text = node.run("cibadmin", "--query", "--local", "--xpath",
+                            f"//*[not(self::lrm_resource or self::track_record) and @id='{pair}']").stdout
             found.add(ET.fromstring(text).get(attribute))
         self.assertEqual(len(found), 1, f"{pair} on the nodes")
         return found.pop()
