@@ -231,7 +231,7 @@ class Text(ToolTest):
             * root_password : s3
             </a>""")
         functions = f"sed -n '/^mask_patterns()/,/^mask()/p' {ROOT}/crmd/tools/crm_report/crm_report"
-        masked = self.shell(f"patterns=('passw.*') systole=systole; . <({functions}); mask <cib.xml | xmllint -")
+        masked = self.shell(f"patterns=('passw.*') systole=systole; . <({functions}); known_cib=''; mask <cib.xml | xmllint -")
         self.assertNotIn("s3", masked)
         self.assertEqual(masked.count("kept"), 4)
 

@@ -105,7 +105,8 @@ class Udp(AddressTest):
         self.node.run("{ echo flush ruleset; nft list ruleset; } >/srv/saved && nft --file /srv/saved")
         self.expect_answers()
         # The saved table may be that of earlier addresses.
-        self.node.run(f"sed -i 's/{V4}/203.0.113.9/g; s/addresses_/addresses_1/' /srv/saved && nft --file /srv/saved")
+        self.node.run(f"sed -i '/^table inet systole_udp/,/^}}/{{s/{V4}/203.0.113.9/g; s/addresses_/addresses_1/}}' /srv/saved "
+                      "&& nft --file /srv/saved")
         self.expect_answers()
 
 
