@@ -1,5 +1,7 @@
 // What a mirror's watcher reads from the kernel, its peer and its disk, and the report that it
 // writes.
+#include "agents/native/mirror/control/private_text.h"
+#include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/core/driver.h"
 #include "agents/native/mirror/core/peer_message.h"
 #include "agents/native/mirror/core/verification.h"
@@ -23,10 +25,12 @@ std::vector<std::string> systole::fuzz::seeds() {
       " 0: cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C r-----\n"
       "    ns:1 nr:2 dw:3 dr:4 al:5 bm:0 lo:0 pe:1 ua:0 ap:0 ep:1 wo:f oos:4096\n"
       "\t[==>.................] sync'ed: 15.0% (4096/8192)K\n";
-  return {proc_drbd, "call helper name:db conn-name:peer volume:0 helper:split-brain",
+  return {proc_drbd,
+          "call helper name:db conn-name:peer volume:0 helper:split-brain",
           to_text(mirror::PeerMessage{.token = "a", .window_seconds = 9, .is_linked = true}),
           to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
-          to_text(model::MirrorReport())};
+          to_text(model::MirrorReport()),
+          "common { net { a \"b;\"; } } # c\nresource db { on a { disk /dev/a; } on b c { } }"};
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -34,6 +38,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   systole::model::parse_proc_drbd(text, 0);
   mirror::parse_driver(text);
+  mirror::private_text(mirror::with_common_settings(std::string(text), "db", text), "db", "a");
+  mirror::with_disk(std::string(text), "a", "/dev/x");
   systole::model::DrbdEvents events;
   systole::model::read_event(text, events);
   read_twice(mirror::parse_peer_message, text);

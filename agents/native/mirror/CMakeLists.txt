@@ -20,11 +20,15 @@ systole_core_library(agents_native_mirror_core
 # How the agent reaches the watcher. `systole` uses the names and paths.
 systole_library(agents_native_mirror_control
   SOURCES control/channel.cc control/settings.cc control/disk_facts.cc control/resource_text.cc
+          control/resource_syntax.cc control/private_text.cc
   DEPS agents_native_common agents_native_mirror_core
 )
 
 # DRBD's programs and its file in /proc.
-systole_library(agents_native_mirror_tools SOURCES control/drbd_tools.cc DEPS agents_native_mirror_core lib_process_child)
+systole_library(agents_native_mirror_tools
+  SOURCES control/drbd_tools.cc control/drbdadm.cc control/run_lock.cc
+  DEPS agents_native_mirror_control lib_process_child
+)
 
 # The machine's block devices, and what it remembers about them.
 systole_library(agents_native_mirror_disk
@@ -54,5 +58,6 @@ systole_executable(systole_mirror OUTPUT systole-mirror
 
 systole_native_agent(agents_native_mirror AGENT mirror STATIC_RUNTIME
   SOURCES agent/actions.cc agent/disk_command.cc agent/handler.cc agent/own_disk.cc agent/watcher_process.cc main.cc
+          agent/package_upgrade.cc
   DEPS agents_native_mirror_disk agents_native_mirror_tools
 )

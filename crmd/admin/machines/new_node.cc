@@ -64,7 +64,7 @@ Result<std::vector<std::string>> compare_machines(const std::vector<NewNode>& ma
     if (machine.state == NewNode::State::kUnused &&
         !base::equal_ignoring_case(short_name(greeting[2]), short_name(name))) {
       objections.push_back(cat("the host name of ", name, " is ", greeting[2],
-                               ", and sbd and DRBD need the two to be equal"));
+                               ", and sbd needs the two to be equal"));
     }
     if (greeting[1] != first.greeting()[1]) {
       objections.push_back(cat(name, " has Systole ", greeting[1], ", but ", first.name(), " has ",

@@ -6,6 +6,16 @@
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirrors {
+namespace {
+
+machines::Job agent_job(const machines::Machine& node, const std::string& use,
+                        std::vector<std::string> words) {
+  words.insert(words.begin(), {"env", base::cat(mirror::kNodeVariable, "=", node.name()),
+                               std::string(mirror::kProgramPath), use});
+  return {std::move(words)};
+}
+
+}  // namespace
 
 base::Result<DrbdState> read_drbd_state(machines::Machine& node, const std::string& name) {
   const auto shown = node.attempt({{"drbdsetup", "events2", "--now", "--statistics", name}});
@@ -54,8 +64,7 @@ base::Result<void> ask_agent(machines::Machine& node, const std::string& name,
 }
 
 base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words) {
-  words.insert(words.begin(), {std::string(mirror::kProgramPath), "disk"});
-  return node.run({std::move(words)});
+  return node.run(agent_job(node, "disk", std::move(words)));
 }
 
 base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words) {
@@ -74,10 +83,15 @@ base::Result<void> create_copy(machines::Machine& node, const std::string& name,
 
 base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
                            std::vector<std::string> words) {
-  words.insert(words.begin(), "drbdadm");
   words.push_back(name);
+  machines::Job job = agent_job(node, "drbdadm", std::move(words));
   // The metadata of a large disk take a while to write.
-  return node.execute({std::move(words), "", std::chrono::minutes(10)});
+  job.timeout = std::chrono::minutes(10);
+  return node.execute(job);
+}
+
+base::Result<std::string> read_generations(machines::Machine& node, const std::string& name) {
+  return node.run(agent_job(node, "drbdadm", {"get-gi", name}));
 }
 
 base::Result<void> bring_up(machines::Machine& node, const std::string& name) {

@@ -63,9 +63,12 @@ class RepairPause {
   bool is_paused_;
 };
 
-/// Runs `drbdadm WORDS... NAME`.
+/// Runs `drbdadm WORDS... NAME` through the agent; see agents/native/mirror/control/drbdadm.h.
 base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
                            std::vector<std::string> words);
+
+/// The output of `drbdadm get-gi`: the copy's generation ids and flags. The module must be loaded.
+base::Result<std::string> read_generations(machines::Machine& node, const std::string& name);
 
 /// Loads the module, finds the disk, and makes the resource run as its file says.
 base::Result<void> bring_up(machines::Machine& node, const std::string& name);

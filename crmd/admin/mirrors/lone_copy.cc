@@ -113,15 +113,11 @@ base::Result<machines::Machine*> LoneCopies::session(const std::string& node) {
 
 Data LoneCopies::read_metadata(const LoneCopy& copy) {
   const auto node = session(copy.node);
+  // Without quorum, the cluster has not started DRBD.
+  if (!node || !(*node)->execute({{"modprobe", "drbd"}})) return Data::kUnreadable;
   // The flags of another disk could let this node start alone.
-  if (!node || !tell_about_disk(**node, {"find", copy.mirror})) return Data::kUnreadable;
-  // Without quorum, the cluster has not started DRBD. A disk that has grown needs check-resize.
-  const machines::Job job{
-      {"sh", "-c", R"(modprobe drbd; drbdadm check-resize "$0" >&2; drbdadm get-gi "$0")",
-       copy.mirror},
-      "",
-      std::chrono::seconds(30)};
-  return judge_metadata((*node)->run(job).value_or(""));
+  if (!tell_about_disk(**node, {"find", copy.mirror})) return Data::kUnreadable;
+  return judge_metadata(read_generations(**node, copy.mirror).value_or(""));
 }
 
 void LoneCopies::survey(const std::vector<std::string>& absent) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "agents/native/mirror/control/resource_syntax.h"
 #include "agents/native/mirror/control/settings.h"
 #include "lib/base/strings.h"
 
@@ -34,7 +35,11 @@ std::string_view find_address(std::string_view text, std::string_view address) {
 
 std::string end_text(const MirrorEnd& end, int port) {
   const bool is_ipv6 = end.address.find(':') != std::string::npos;
-  return base::cat("    on ", end.host, " {\n        disk \"", end.disk, "\";\n        address ",
+  const bool has_alias = !end.host_name.empty() && end.host_name != end.node &&
+                         mirror::is_same_host(end.host_name, end.node) &&
+                         mirror::is_mirror_name(end.host_name);
+  return base::cat("    on ", end.node, has_alias ? " " + end.host_name : "", " {\n        disk \"",
+                   end.disk, "\";\n        address ",
                    is_ipv6 ? base::cat("ipv6 [", end.address, "]") : end.address, ":", port,
                    ";\n    }\n");
 }

@@ -17,9 +17,10 @@ using mirror::resource_path;
 using mirror::with_disk;
 
 struct MirrorEnd {
-  std::string host;
+  std::string node;
   std::string address;
   std::string disk;
+  std::string host_name{};  ///< lets an administrator run drbdadm if it differs from `node`
 };
 
 struct MirrorSpec {

@@ -26,10 +26,6 @@ Result<std::string> random_uuid() {
 Result<MirrorSide> open_side(machines::RunningCluster& cluster, const std::string& name) {
   const auto node = cluster.session(name);
   if (!node) return node.error();
-  if (!base::equal_ignoring_case((*node)->greeting()[2], (*node)->name())) {
-    return {Errc::kUnsupported, cat("DRBD needs the host name of ", (*node)->name(),
-                                    " to be its node name, but it is ", (*node)->greeting()[2])};
-  }
   if (auto installed = require_drbd(**node); !installed) return installed.error();
   const auto& links = cluster.find(name)->links;
   const std::vector<std::string> addresses =
@@ -261,10 +257,12 @@ Result<void> compose_file(MirrorSetup& setup) {
   MirrorSpec spec{setup.request.name};
   for (std::size_t i = 0; i < setup.sides.size(); ++i) {
     const MirrorSide& side = setup.sides.at(i);
-    const auto listed = side.node->attempt({{"sh", "-c", "drbdadm dump; ss -Htln; ls /dev/drbd*"}});
+    // drbdadm prints nothing after an error in any file.
+    const auto listed = side.node->attempt(
+        {{"sh", "-c", "drbdadm dump || cat /etc/drbd.d/*.res; ss -Htln; ls /dev/drbd*"}});
     if (!listed) return listed.error();
     used += listed->out;
-    spec.ends.at(i) = {side.node->greeting()[2], side.address, side.disk.path};
+    spec.ends.at(i) = {side.node->name(), side.address, side.disk.path, side.node->greeting()[2]};
   }
   if (used.find(cat("resource ", spec.name, " {")) != std::string::npos) {
     return {Errc::kExists, cat("DRBD already has a resource ", spec.name, "; choose another name")};

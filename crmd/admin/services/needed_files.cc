@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agents/native/mirror/control/settings.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "crmd/admin/services/cluster_files.h"
 #include "crmd/admin/services/file_copies.h"
@@ -19,8 +20,9 @@ NeededFiles needed_files(const Member& member) {
   const std::string restart = is_device ? "" : "systole restart " + member.id;
   NeededFiles files;
   if (member.is(AgentRole::kMirror))
-    files.push_back({.path = mirrors::resource_path(member.identity()),
-                     .reload = "drbdadm adjust " + member.identity()});
+    files.push_back(
+        {.path = mirrors::resource_path(member.identity()),
+         .reload = base::cat(mirror::kProgramPath, " drbdadm adjust ", member.identity())});
   if (member.is(AgentRole::kExport)) {
     for (const char* path : {"/etc/nfs.conf", "/etc/nfs.conf.d", "/etc/idmapd.conf"})
       files.push_back({path, machines::Depth::kTree, restart});

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "agents/native/mirror/control/private_text.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -15,9 +16,10 @@
 namespace systole::observer {
 namespace {
 
-/// The hosts of a resource file; none unless its device exists on this machine.
+/// The hosts of a resource file; none unless its device exists, and needs the host name.
 std::vector<std::string> hosts_of_running_mirror(const std::string& path) {
   const std::string text = process::read_file(path).value_or("");
+  if (mirror::has_own_handler(text, std::filesystem::path(path).stem().native())) return {};
   if (access(mirror::device_in(text).c_str(), F_OK) != 0) return {};
   const std::vector<std::string_view> words = mirror::resource_words(text);
   std::vector<std::string> hosts;

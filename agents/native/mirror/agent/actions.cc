@@ -11,6 +11,8 @@
 #include "agents/native/mirror/agent/watcher_process.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/control/drbd_tools.h"
+#include "agents/native/mirror/control/drbdadm.h"
+#include "agents/native/mirror/control/resource_syntax.h"
 #include "agents/native/mirror/control/settings.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
@@ -69,6 +71,11 @@ Result<void> tool(const Call& call, std::vector<std::string> argv) {
   return output ? Result<void>() : output.error();
 }
 
+Result<void> drbdadm(const Call& call, const std::string& verb) {
+  const auto output = run_drbdadm(name_of(call), {verb, name_of(call)}, call.timeout() * 3 / 4);
+  return output ? Result<void>() : output.error();
+}
+
 void tolerate(const Result<void>& done) {
   if (!done) base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");
 }
@@ -93,11 +100,10 @@ Result<Settings> settings_of(const Call& call) {
   if (nodes.size() != 2 || base::equal_ignoring_case(nodes[0], nodes[1])) {
     return native::bad_parameter("nodes", "must have the names of two nodes");
   }
-  utsname host{};
-  uname(&host);
-  const std::string_view own = call.meta("on_node").empty() ? host.nodename : call.meta("on_node");
-  if (base::equal_ignoring_case(nodes[1], own)) std::swap(nodes[0], nodes[1]);
-  if (!base::equal_ignoring_case(nodes[0], own)) {
+  const std::string own = own_node(name_of(call));
+  if (!base::equal_ignoring_case(nodes[0], own) && is_same_host(nodes[1], own))
+    std::swap(nodes[0], nodes[1]);
+  if (!is_same_host(nodes[0], own)) {
     return {Errc::kUnsupported, cat(own, " is not one of the mirror's nodes")};
   }
   const Seconds limit = std::chrono::ceil<Seconds>(call.duration("stall_limit"));
@@ -135,7 +141,7 @@ Result<Device> find_device(const Call& call) {
 
 /// Without these settings, DRBD would write alone without asking the watcher.
 Result<void> check_resource_file(const Call& call) {
-  const auto dump = run_tool({"drbdadm", "dump", name_of(call)}, call.timeout() / 2);
+  const auto dump = run_drbdadm(name_of(call), {"dump", name_of(call)}, call.timeout() / 2);
   if (!dump) return {Errc::kUnsupported, dump.error().message};
   const std::vector<std::string_view> words = base::split(*dump, " \t\n;\"");
   const std::string text = base::join({words.begin(), words.end()}, " ");
@@ -164,6 +170,12 @@ Result<void> ensure_watcher(const Call& call, const Device& device, Milliseconds
   return done ? start_watcher(name) : done;
 }
 
+/// DRBD may have been started by hand, and the resource file may have been edited.
+void follow_resource_file(const Call& call, const Device& device) {
+  tolerate(update_private_file(name_of(call)));
+  tolerate(register_private_file(name_of(call), device.minor));
+}
+
 /// The next plan then has the score, and the status the state.
 void await_publication(const Call& call) {
   static_cast<void>(await_answer(name_of(call), Request::kNone, kPublicationWait));
@@ -186,9 +198,9 @@ Result<Device> bring_up(const Call& call) {
   if (!found && found.error().code != Errc::kNotFound) return found.error();
   tolerate(found);
   // These are the steps of `drbdadm up`, without the connection.
-  Result<void> started = tool(call, {"drbdadm", "new-resource", name});
-  if (started) started = tool(call, {"drbdadm", "new-minor", name});
-  if (started && found) started = tool(call, {"drbdadm", "attach", name});
+  Result<void> started = drbdadm(call, "new-resource");
+  if (started) started = drbdadm(call, "new-minor");
+  if (started && found) started = drbdadm(call, "attach");
   auto device = find_device(call);
   if (!device && !started) return started.error();
   // The watcher reports a missing disk or address, and keeps trying.
@@ -203,8 +215,7 @@ void connect_if_allowed(const Call& call) {
   if (state.link != Link::kStandAlone || state.disk == DiskState::kDiskless) return;
   await_publication(call);
   const auto answer = ask_watcher(name_of(call), Request::kConnect, kPublicationWait);
-  if (answer && *answer == Answer::kYes)
-    tolerate(tool(call, {"drbdadm", "connect", name_of(call)}));
+  if (answer && *answer == Answer::kYes) tolerate(drbdadm(call, "connect"));
 }
 
 Result<void> load_driver(const Call& call) {
@@ -229,6 +240,7 @@ Outcome start(const Call& call) {
   const auto device = bring_up(call);
   const auto watched = device ? ensure_watcher(call, *device, call.timeout() / 4) : device.error();
   if (!watched) return native::failed(watched.error());
+  follow_resource_file(call, *device);
   connect_if_allowed(call);
   // A peer that runs connects within this time, and the copies then have their scores.
   static_cast<void>(repeat(kConnectionWait, [&]() -> Result<void> {
@@ -265,6 +277,10 @@ Outcome monitor(const Call& call) {
   const auto device = find_device(call);
   if (!device && device.error().code == Errc::kNotFound) return {Exit::kNotRunning};
   if (!device) return {Exit::kGeneric, device.error().message};
+  follow_resource_file(call, *device);
+  // A new watcher has no takeover window, and gets one only while the copies are in sync.
+  if (device->state.is_in_sync() && is_watcher_outdated(name_of(call)))
+    tolerate(stop_watcher(name_of(call)));
   const Result<void> watched = ensure_watcher(call, *device, call.timeout() / 3);
   // A primary serves without its watcher, and a restart of the service would repair nothing.
   if (!watched && !device->state.is_primary) return {Exit::kGeneric, watched.error().message};

@@ -4,7 +4,8 @@
 
 #include "agents/native/common/outcome.h"
 #include "agents/native/mirror/agent/own_disk.h"
-#include "agents/native/mirror/control/drbd_tools.h"
+#include "agents/native/mirror/agent/package_upgrade.h"
+#include "agents/native/mirror/control/drbdadm.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/settings.h"
 #include "agents/native/mirror/disk/memory.h"
@@ -40,7 +41,7 @@ base::Result<void> visit_resource(const std::string& verb, const std::string& mi
 
 base::Result<void> attach_disk(const std::string& mirror) {
   if (auto found = prepare_disk(mirror); !found) return found;
-  const auto attached = run_tool({"drbdadm", "attach", mirror}, kDiskToolTimeout);
+  const auto attached = run_drbdadm(mirror, {"attach", mirror}, kDiskToolTimeout);
   return attached ? base::Result<void>() : attached.error();
 }
 
@@ -48,11 +49,11 @@ base::Result<void> attach_disk(const std::string& mirror) {
 /// resyncs lie between them. The ids of a new disk fit every peer. DRBD must be disconnected.
 base::Result<void> invalidate_copy(const std::string& mirror) {
   constexpr const char* kJustCreated = "0000000000000004:0:0:0:0:0:0:0:0:0";
-  base::Result<std::string> done = run_tool({"drbdadm", "detach", mirror}, kDiskToolTimeout);
-  if (done) done = run_tool({"drbdadm", "apply-al", mirror}, kDiskToolTimeout);
+  base::Result<std::string> done = run_drbdadm(mirror, {"detach", mirror}, kDiskToolTimeout);
+  if (done) done = run_drbdadm(mirror, {"apply-al", mirror}, kDiskToolTimeout);
   if (done) {
-    done = run_tool({"drbdadm", "--", "--force", kJustCreated, "set-gi", mirror + "/0"},
-                    kDiskToolTimeout);
+    done = run_drbdadm(mirror, {"--", "--force", kJustCreated, "set-gi", mirror + "/0"},
+                       kDiskToolTimeout);
   }
   return done ? attach_disk(mirror) : done.error();
 }
@@ -87,7 +88,7 @@ base::Result<void> prepare_disk(const std::string& mirror) {
   if (auto found = disk ? disk->find() : disk.error(); !found) return found;
   // If the disk has grown while DRBD was down, this moves the metadata to its new end.
   if (!disk->is_attached())
-    static_cast<void>(run_tool({"drbdadm", "check-resize", mirror}, kDiskToolTimeout));
+    static_cast<void>(run_drbdadm(mirror, {"check-resize", mirror}, kDiskToolTimeout));
   return {};
 }
 
@@ -96,7 +97,7 @@ int run_disk_command(std::vector<std::string> words) {
   const std::string& verb = words[0];
   if (verb != "learn-all" && verb != "find-all" && verb != "seal-all")
     return exit_status_of(run_for_mirror(words));
-  int status = 0;
+  int status = verb == "learn-all" ? exit_status_of(adopt_mirrors()) : 0;
   for (const std::string& mirror : list_resources())
     status = std::max(status, exit_status_of(visit_resource(verb, mirror)));
   return status;

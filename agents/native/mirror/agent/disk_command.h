@@ -22,7 +22,7 @@ base::Result<void> prepare_disk(const std::string& mirror);
 ///     show MIRROR [PATH]          prints DiskFacts
 ///     reserve MIRROR PATH         OwnDisk::reserve()
 ///     claim MIRROR PATH           OwnDisk::claim()
-///     learn-all                   after an upgrade, while the disks still have their names
+///     learn-all                   after an upgrade: adopt_mirrors(), and notes the disks' names
 ///     find-all, seal-all          around a run of the cluster, for mirrors with LINBIT's agent
 int run_disk_command(std::vector<std::string> words);
 

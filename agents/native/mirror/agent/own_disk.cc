@@ -1,17 +1,11 @@
 #include "agents/native/mirror/agent/own_disk.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <sys/utsname.h>
-
 #include <algorithm>
-#include <filesystem>
-#include <thread>
 
 #include "agents/native/mirror/control/drbd_tools.h"
+#include "agents/native/mirror/control/drbdadm.h"
 #include "agents/native/mirror/control/resource_text.h"
-#include "agents/native/mirror/control/settings.h"
+#include "agents/native/mirror/control/run_lock.h"
 #include "agents/native/mirror/disk/block_devices.h"
 #include "agents/native/mirror/disk/memory.h"
 #include "lib/base/log.h"
@@ -22,26 +16,11 @@
 namespace systole::mirror {
 namespace {
 
-constexpr std::chrono::seconds kLockTimeout{35};
 constexpr std::size_t kMostReportedDisks = 4;
-
-base::Result<process::UniqueFd> lock_disk(const std::string& mirror) {
-  if (auto made = make_run_folder(); !made) return made.error();
-  const std::string path = run_path(mirror, "lock");
-  process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0600));
-  if (!file) return process::system_error("create " + path, errno);
-  const auto deadline = std::chrono::steady_clock::now() + kLockTimeout;
-  while (flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
-    if (std::chrono::steady_clock::now() > deadline)
-      return {base::Errc::kBusy, "another process has locked " + path};
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  }
-  return file;
-}
 
 std::string ask_drbdadm(const std::string& question, const std::string& mirror) {
   return std::string(
-      base::trim(run_tool({"drbdadm", question, mirror}, std::chrono::seconds(20)).value_or("")));
+      base::trim(run_drbdadm(mirror, {question, mirror}, std::chrono::seconds(20)).value_or("")));
 }
 
 void log_failure(const base::Result<void>& done) {
@@ -64,7 +43,7 @@ base::Result<void> require_own_disk(const std::string& mirror, std::int64_t mino
 }
 
 base::Result<OwnDisk> OwnDisk::open(const std::string& mirror) {
-  auto lock = lock_disk(mirror);
+  auto lock = lock_run_file(mirror, "lock");
   auto known = lock ? read_knowledge(mirror) : lock.error();
   if (!known) return known.error();
   OwnDisk disk;
@@ -76,9 +55,7 @@ base::Result<OwnDisk> OwnDisk::open(const std::string& mirror) {
 }
 
 void OwnDisk::read_resource() {
-  utsname host{};
-  uname(&host);
-  host_ = host.nodename;
+  host_ = own_node(mirror_);
   const std::string text = process::read_file(resource_path(mirror_)).value_or("");
   named_path_ = disk_in(text, host_);
   std::string device = device_in(text);
@@ -118,19 +95,15 @@ std::string OwnDisk::name_for(const BlockDevice& device) const {
 }
 
 base::Result<void> OwnDisk::write_name(const std::string& host, const std::string& path) const {
-  std::error_code ignored;
-  const std::string file = std::filesystem::canonical(resource_path(mirror_), ignored);
-  const std::string text = process::read_file(file).value_or("");
+  const std::string text = process::read_file(resource_path(mirror_)).value_or("");
   if (disk_in(text, host).empty() && host == host_ && path != named_path_) {
     return {base::Errc::kUnsupported, base::cat("cannot change the disk of ", host, " in ",
                                                 resource_path(mirror_), " to ", path)};
   }
   const std::string changed = with_disk(text, host, path);
   if (changed == text) return {};
-  struct stat status {};
-  const mode_t mode = stat(file.c_str(), &status) == 0 ? status.st_mode & 0777 : 0600;
   base::log(base::LogLevel::kNotice, mirror_, ": changing the disk of ", host, " to ", path);
-  return process::replace_file(file, changed, {.mode = mode, .sync = true});
+  return store_resource_text(mirror_, changed);
 }
 
 base::Result<void> OwnDisk::use(const BlockDevice& device, bool has_twin) {

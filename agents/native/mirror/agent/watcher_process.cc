@@ -1,11 +1,14 @@
 #include "agents/native/mirror/agent/watcher_process.h"
 
+#include <filesystem>
+
 #include "agents/native/common/daemon_process.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/control/drbd_tools.h"
 #include "agents/native/mirror/control/settings.h"
 #include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
+#include "lib/process/file.h"
 
 namespace systole::mirror {
 namespace {
@@ -28,6 +31,14 @@ base::Result<void> start_watcher(const std::string& mirror) {
 
 base::Result<void> stop_watcher(const std::string& mirror) {
   return native::stop_daemon(process_of(mirror), run_path(mirror, "socket"), kStopGrace);
+}
+
+bool is_watcher_outdated(const std::string& mirror) {
+  const std::string pid = process::read_file(process_of(mirror).pid_path).value_or("");
+  std::error_code ignored;
+  return std::filesystem::read_symlink(base::cat("/proc/", base::trim(pid), "/exe"), ignored)
+      .native()
+      .ends_with(" (deleted)");
 }
 
 base::Result<void> publish_stop(const std::string& mirror, std::string_view primitive,

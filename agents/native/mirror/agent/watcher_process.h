@@ -13,6 +13,9 @@ namespace systole::mirror {
 base::Result<void> start_watcher(const std::string& mirror);
 base::Result<void> stop_watcher(const std::string& mirror);
 
+/// Whether a package upgrade has replaced the program of the running watcher.
+bool is_watcher_outdated(const std::string& mirror);
+
 /// Tells the cluster that the copy and its watcher have stopped.
 base::Result<void> publish_stop(const std::string& mirror, std::string_view primitive,
                                 base::Milliseconds timeout);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "agents/native/mirror/control/resource_syntax.h"
 #include "lib/base/strings.h"
 
 namespace systole::mirror {
@@ -11,11 +12,9 @@ namespace {
 using Words = std::vector<std::string_view>;
 
 std::string_view find_disk(std::string_view text, std::string_view host) {
-  const Words words = resource_words(text);
-  bool is_inside = false;
+  const Words words = resource_words(find_host(text, host).value_or(Statement()).body.value_or(""));
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
-    if (words[i] == "on") is_inside = base::equal_ignoring_case(words[i + 1], host);
-    if (is_inside && words[i] == "disk" && words[i + 1].starts_with('/')) return words[i + 1];
+    if (words[i] == "disk" && words[i + 1].starts_with('/')) return words[i + 1];
   }
   return {};
 }

@@ -11,6 +11,8 @@ namespace systole::mirror {
 
 /// The agent's program. It is also the watcher and DRBD's handler.
 inline constexpr std::string_view kProgramPath = "/usr/lib/ocf/resource.d/systole/mirror";
+/// A command passes the node's name in this variable, because the host name can differ from it.
+inline constexpr const char* kNodeVariable = "SYSTOLE_NODE";
 /// Each copy that can serve has the same score, so that the service decides where it runs.
 inline constexpr std::string_view kPromotionScore = "10000";
 /// Has a VerifyRecord for each mirror that has run on this node.

@@ -1,10 +1,13 @@
 #include "agents/native/mirror/disk/memory.h"
 
+#include <sys/stat.h>
+
 #include <array>
 #include <filesystem>
 
 #include "agents/native/common/small_file.h"
 #include "agents/native/mirror/control/disk_facts.h"
+#include "agents/native/mirror/control/resource_syntax.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/settings.h"
 #include "lib/model/word_record.h"
@@ -48,7 +51,8 @@ std::vector<std::string> list_resources() {
   std::error_code ignored;
   for (const auto& file : std::filesystem::directory_iterator(kResourceFolder, ignored)) {
     const std::string name = file.path().stem();
-    if (file.path() == resource_path(name) && is_mirror_name(name)) names.push_back(name);
+    if (file.path() != resource_path(name) || !is_mirror_name(name)) continue;
+    if (find_resource(process::read_file(file.path()).value_or(""), name)) names.push_back(name);
   }
   return names;
 }
@@ -92,6 +96,14 @@ base::Result<void> store_uuid(const std::string& mirror, const std::string& uuid
 base::Result<void> store_seal(const std::string& mirror, const std::string& digest) {
   return digest.empty() ? witness::erase_state(seal_path(mirror))
                         : witness::store_state(seal_path(mirror), digest);
+}
+
+base::Result<void> store_resource_text(const std::string& mirror, const std::string& text) {
+  std::error_code ignored;
+  const std::string file = std::filesystem::canonical(resource_path(mirror), ignored);
+  struct stat status {};
+  const mode_t mode = stat(file.c_str(), &status) == 0 ? status.st_mode & 0777 : 0600;
+  return process::replace_file(file, text, {.mode = mode, .sync = true});
 }
 
 base::Result<void> note_run(const std::string& mirror) {

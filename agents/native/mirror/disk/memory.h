@@ -11,7 +11,7 @@
 /// The files in which a node remembers the disks of its mirrors. Each change is atomic.
 namespace systole::mirror {
 
-/// The names of all resource files.
+/// The names of all resource files that define a resource of their own name.
 std::vector<std::string> list_resources();
 /// The names of the mirrors, by the UUIDs of their file systems.
 std::map<std::string, std::string> read_owners();
@@ -24,6 +24,9 @@ base::Result<DiskKnowledge> read_knowledge(const std::string& mirror);
 base::Result<void> store_record(const std::string& mirror, const DiskRecord& record);
 base::Result<void> store_uuid(const std::string& mirror, const std::string& uuid);
 base::Result<void> store_seal(const std::string& mirror, const std::string& digest);
+
+/// Replaces the resource file, or the file that it links to, and keeps its permissions.
+base::Result<void> store_resource_text(const std::string& mirror, const std::string& text);
 
 /// Sets DiskKnowledge::has_run_since_boot.
 base::Result<void> note_run(const std::string& mirror);

@@ -11,6 +11,7 @@
 #include "agents/native/common/small_file.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/control/drbd_tools.h"
+#include "agents/native/mirror/control/drbdadm.h"
 #include "agents/native/mirror/watcher/cluster_reader.h"
 #include "agents/native/mirror/watcher/count_exchange.h"
 #include "agents/native/mirror/watcher/disk_follower.h"
@@ -36,20 +37,20 @@ using process::time_since_boot;
 constexpr Seconds kTick{1};
 constexpr Seconds kJobTimeout{120};
 
-std::vector<std::string> command_for(Job job, const std::string& mirror) {
+process::Command command_for(Job job, const std::string& mirror) {
   switch (job) {
     case Job::kConnect:
-      return {"drbdadm", "connect", mirror};
+      return drbdadm_command(mirror, {"connect", mirror});
     case Job::kDisconnect:
-      return {"drbdadm", "disconnect", "--force", mirror};
+      return drbdadm_command(mirror, {"disconnect", "--force", mirror});
     case Job::kAttach:
-      return {std::string(kProgramPath), "disk", "attach", mirror};
+      return tool_command({std::string(kProgramPath), "disk", "attach", mirror});
     case Job::kOutdate:
-      return {"drbdadm", "outdate", mirror};
+      return drbdadm_command(mirror, {"outdate", mirror});
     case Job::kInvalidate:
-      return {std::string(kProgramPath), "disk", "invalidate", mirror};
+      return tool_command({std::string(kProgramPath), "disk", "invalidate", mirror});
     case Job::kVerify:
-      return {"drbdadm", "--", "--start=0", "verify", mirror};
+      return drbdadm_command(mirror, {"--", "--start=0", "verify", mirror});
     case Job::kNone:
       break;
   }
@@ -209,7 +210,7 @@ class Watcher {
   }
 
   void run(Job job) {
-    const process::Command command = tool_command(command_for(job, mirror_));
+    const process::Command command = command_for(job, mirror_);
     base::log(LogLevel::kNotice, mirror_, ": running ", base::join(command.argv, " "));
     warn_if_failed(runner_.start(command, {.timeout = kJobTimeout},
                                  [this, command, job](const process::Outcome& outcome) {

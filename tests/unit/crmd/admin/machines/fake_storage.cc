@@ -90,6 +90,7 @@ JobResult fake_wipefs(const Process& process) {
 /// Unless a test sets the facts, they follow from what has been written to the disk.
 JobResult fake_mirror_agent(const Process& process) {
   const Host& host = process.host;
+  if (process.has("drbdadm")) return fake_drbdadm(process);
   if (!process.has("show")) return printed();
   if (host.memory.contains("disk facts")) return printed(host.recall("disk facts"));
   mirror::DiskFacts facts;
@@ -170,6 +171,11 @@ Programs storage_programs() {
       {"findmnt", fake_findmnt},
       {"sbd", fake_sbd},
       {"mirror", fake_mirror_agent},
+      {"env",
+       [](const Process& process) {
+         return run_program(
+             {process.world, process.host, {process.argv.begin() + 2, process.argv.end()}});
+       }},
       // It lists the further directories on a mirror that is taken back.
       {"unshare", [](const Process& process) { return printed(process.host.recall("folders")); }}};
 }
