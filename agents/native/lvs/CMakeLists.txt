@@ -42,11 +42,12 @@ systole_library(agents_native_lvs
     agent/checker_process.cc
     agent/claim.cc
     agent/node_setup.cc
+    agent/sync_protection.cc
     agent/unserved_attribute.cc
     director/director.cc
     director/kernel_table.cc
     director/request_server.cc
-  DEPS agents_native_lvs_checks agents_native_lvs_control
+  DEPS agents_native_lvs_checks agents_native_lvs_control lib_remote
 )
 
 systole_native_agent(agents_native_lvs_main AGENT lvs SOURCES main.cc DEPS agents_native_lvs)

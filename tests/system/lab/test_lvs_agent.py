@@ -9,6 +9,14 @@ from tests.harness.uml import image, machines
 AGENT = "/usr/lib/ocf/resource.d/systole/lvs"
 SERVICE = "192.0.2.1:80"
 PLAIN = {"service": SERVICE, "real_servers": "192.0.2.11", "check": "none"}
+# One established connection, in version 0 of IPVS's synchronization protocol.
+SEND_ENTRY = """\
+import socket, struct, sys
+entry = struct.pack("!BBHHH12sHH", 0, 6, int(sys.argv[1]), 80, 80, bytes([192, 0, 2, 77, 192, 0, 2, 1, 192, 0, 2, 11]), 3, 1)
+link = socket.socket(type=socket.SOCK_DGRAM)
+link.bind(("10.99.0.254", 0))
+link.sendto(struct.pack("!BBH", 1, 0, 4 + len(entry)) + entry, ("224.0.0.81", 8848))
+"""
 
 
 class Agent(unittest.TestCase):
@@ -51,6 +59,25 @@ class Agent(unittest.TestCase):
         done = self.machine.run("ocf-tester", "-n", "lb", *(word for option in options for word in ("-o", option)), AGENT,
                                 timeout=300, check=False)
         self.assertIn("passed all tests", done.stdout, done.stderr)
+
+    def test_the_synchronization_accepts_no_stranger(self):
+        """The stranger's message adds a connection to a director that has no key. test_lvs_takeover.py has two directors."""
+        def send_entry(port):
+            labs.run(*self.machine.lab.hub.command("python3", "-c", SEND_ENTRY, port))
+
+        def drops():
+            return int(self.machine.output("awk '/XfrmInTmplMismatch/ { print $2 }' /proc/net/xfrm_stat"))
+
+        self.machine.run("mv /etc/corosync/authkey /etc/corosync/unused; true")
+        self.call("start", **PLAIN, sync_interface="vec0")
+        labs.wait_until(lambda: send_entry(1111) or ":1111 " in self.machine.output("ipvsadm -Lcn"), 60, "the entry arrives", 1)
+        self.machine.run("head -c 256 /dev/urandom >/etc/corosync/authkey")
+        self.call("monitor", **PLAIN, sync_interface="vec0")
+        before = drops()
+        labs.wait_until(lambda: send_entry(2222) or drops() > before, 60, "the kernel drops the entry", 1)
+        self.assertNotIn(":2222 ", self.machine.output("ipvsadm -Lcn"))
+        self.call("stop")
+        self.assertEqual(self.machine.output("ip xfrm state; ip xfrm policy"), "")
 
     def test_a_reload_changes_services_and_options(self):
         self.call("start", **PLAIN)

@@ -8,6 +8,7 @@
 #include "agents/native/lvs/agent/checker_process.h"
 #include "agents/native/lvs/agent/claim.h"
 #include "agents/native/lvs/agent/node_setup.h"
+#include "agents/native/lvs/agent/sync_protection.h"
 #include "agents/native/lvs/agent/unserved_attribute.h"
 #include "agents/native/lvs/control/channel.h"
 #include "agents/native/lvs/control/report.h"
@@ -67,7 +68,8 @@ base::Result<void> stop_sync_unless_shared(ipvs::Kernel& kernel, const RunFiles&
   if (!others) return others.error();
   if (std::ranges::any_of(*others, &Claim::uses_sync)) return {};
   auto stopped = kernel.stop_sync(ipvs::SyncRole::kMaster);
-  return stopped ? kernel.stop_sync(ipvs::SyncRole::kBackup) : stopped;
+  if (stopped) stopped = kernel.stop_sync(ipvs::SyncRole::kBackup);
+  return stopped ? end_sync_protection() : stopped;
 }
 
 /// Removes from the kernel what is in `held` and not in `kept`. The claims must be locked.
@@ -175,11 +177,23 @@ native::Outcome stop(const Call& call) {
   return native::outcome_of(uninstall(call));
 }
 
+/// The key can change while the director runs.
+void follow_cluster_key(const Call& call) {
+  const auto config = read_config(parameters_of(call));
+  if (!config) return;
+  const std::optional<ipvs::SyncSettings>& sync = config->sync;
+  if (!sync) return;
+  const auto lock = lock_claims(files_of(call));
+  if (const base::Result<void> done = lock ? protect_sync(sync->group) : lock.error(); !done)
+    base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");
+}
+
 /// The health of the real servers is only reported: another director would find the same.
 native::Outcome monitor(const Call& call) {
   const auto claim = read_claim(files_of(call));
   if (!claim) return native::failed(claim.error());
   if (!claim->has_value()) return {Exit::kNotRunning};
+  follow_cluster_key(call);
   const auto verified = ask(call, {{"verify"}});
   // Not kInstalled, which a probe would report as "not running" although the table is there.
   if (!verified) return {Exit::kGeneric, verified.error().message};

@@ -8,6 +8,7 @@
 
 #include "agents/native/common/outcome.h"
 #include "agents/native/common/small_file.h"
+#include "agents/native/lvs/agent/sync_protection.h"
 #include "agents/native/lvs/director/kernel_table.h"
 #include "lib/base/log.h"
 #include "lib/process/child.h"
@@ -103,6 +104,7 @@ base::Result<void> set_up_node(ipvs::Kernel& kernel, const Config& config) {
     if (auto set = kernel.set_timeouts(config.timeouts); !set) return set;
   }
   if (!config.sync) return {};
+  if (auto secured = protect_sync(config.sync->group); !secured) return secured;
   return ensure_sync(kernel, *config.sync, OtherSync::kReplace);
 }
 
