@@ -8,6 +8,7 @@ systole_library(agents_native_filesystem_actions
     fsck.cc
     identity.cc
     monitor.cc
+    mount_point.cc
     mounts.cc
     namespaces.cc
     plan.cc

@@ -1,13 +1,17 @@
 // ocf:systole:filesystem: a mount that moves between nodes.
 #include <array>
+#include <string_view>
 
 #include "agents/native/common/agent.h"
 #include "agents/native/filesystem/actions.h"
 #include "agents/native/filesystem/config.h"
+#include "agents/native/filesystem/mount_point.h"
 
 int main(int argc, char** argv) {
   using systole::native::Action;
   namespace fs = systole::native::filesystem;
+  if (argc > 2 && std::string_view(argv[1]) == "mount-point")
+    return fs::run_mount_point_command({argv + 2, argv + argc});
   constexpr std::array kActions = {
       Action{"start", fs::start, "60s"}, Action{"stop", fs::stop, "60s"},
       Action{"monitor", fs::monitor, "40s", "20s", "0"}, Action{"reload-agent", fs::validate},

@@ -19,6 +19,7 @@
 #include "agents/native/filesystem/bounded.h"
 #include "agents/native/filesystem/device.h"
 #include "agents/native/filesystem/identity.h"
+#include "agents/native/filesystem/mount_point.h"
 #include "agents/native/filesystem/plan.h"
 #include "lib/process/unique_fd.h"
 
@@ -174,6 +175,8 @@ Outcome monitor(const Call& call) {
   const base::Result<Mounts> table = read_mounts();
   if (!table) return failed(table.error());
   const Mount* own = find_own_mount(call, config, *table);
+  // On a standby, the probe is the only action.
+  if (own == nullptr) lock_mount_point(config.device, config.directory);
   if (own == nullptr) return report_absence(call, config, *table);
   remember(call, config, *own, *table);
   if (own->target != config.directory) {

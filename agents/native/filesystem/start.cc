@@ -10,6 +10,7 @@
 #include "agents/native/filesystem/ext_superblock.h"
 #include "agents/native/filesystem/fsck.h"
 #include "agents/native/filesystem/identity.h"
+#include "agents/native/filesystem/mount_point.h"
 
 namespace systole::native::filesystem {
 namespace {
@@ -134,6 +135,8 @@ Outcome create_and_attach(const Call& call, const Config& config) {
         Exit::kArgs, "directory",
         base::cat("is ", config.directory, ", which cannot be created: ", error.message()));
   }
+  // The flag stays below the mount, and so is there after a crash.
+  lock_mount_point(config.device, config.directory);
   return config.kind == Kind::kDisk ? attach_disk(call, config) : outcome_of(attach(config));
 }
 

@@ -14,6 +14,7 @@
 #include "agents/native/filesystem/bounded.h"
 #include "agents/native/filesystem/device.h"
 #include "agents/native/filesystem/identity.h"
+#include "agents/native/filesystem/mount_point.h"
 #include "agents/native/filesystem/plan.h"
 #include "agents/native/filesystem/superblock.h"
 #include "agents/native/filesystem/unmount.h"
@@ -431,7 +432,10 @@ class Stopper {
 Outcome stop(const Call& call) {
   // The agent must not keep the mount busy itself.
   if (chdir("/") != 0) return failed(system_error("change to /", errno));
-  return outcome_of(Stopper(call).run());
+  const Config config = read_config(call);
+  const base::Result<void> stopped = Stopper(call).run();
+  if (stopped) lock_mount_point(config.device, config.directory);
+  return outcome_of(stopped);
 }
 
 }  // namespace systole::native::filesystem

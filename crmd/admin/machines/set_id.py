@@ -27,6 +27,8 @@ from typing import Iterator, NamedTuple
 from xml.etree import ElementTree
 
 CIB = Path("/var/lib/pacemaker/cib/cib.xml")
+MOUNT_POINTS = Path("/var/lib/systole/mount-points")
+FILESYSTEM_AGENT = "/usr/lib/ocf/resource.d/systole/filesystem"
 LOCAL_TYPES = {"bcachefs", "btrfs", "ext2", "ext3", "ext4", "f2fs", "jfs", "tmpfs", "xfs", "zfs"}
 DRBD_MAJOR = "147"
 # The ids in these folders belong to other account databases.
@@ -280,6 +282,20 @@ def change_account(kind: Kind, move: Move) -> None:
         subprocess.run(["nscd", "--invalidate=passwd"], check=False)
 
 
+@contextlib.contextmanager
+def mount_points_open() -> Iterator[None]:
+    """The empty mount points of mirrors are immutable."""
+    def tell_agent(verb: str) -> None:
+        if MOUNT_POINTS.exists():
+            subprocess.run([FILESYSTEM_AGENT, "mount-point", verb, str(os.getpid())], check=False)
+
+    tell_agent("open")
+    try:
+        yield
+    finally:
+        tell_agent("close")
+
+
 def set_id(kind: Kind, name: str, number: int, restarts: bool) -> None:
     """An account changes after its files, so the same command can finish the work after a failure."""
     present = local_accounts(kind).get(name)
@@ -296,6 +312,7 @@ def set_id(kind: Kind, name: str, number: int, restarts: bool) -> None:
             for each in (signal.SIGHUP, signal.SIGPIPE):
                 signal.signal(each, signal.SIG_IGN)
             stack.enter_context(units_stopped(kind, moves, restarts))
+            stack.enter_context(mount_points_open())
             files = find_files(kind, {move.old for move in moves})
             require_idle(kind, find_users(kind, moves))
         except (OSError, ElementTree.ParseError) as error:
