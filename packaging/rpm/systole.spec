@@ -63,6 +63,7 @@ Requires(pre):  shadow-utils
 Recommends:     resource-agents
 Suggests:       criu
 Suggests:       drbd-utils
+Suggests:       wireguard-tools
 Suggests:       fence-agents-all
 Provides:       pacemaker = %{pacemaker_version}
 Provides:       pcmk-cluster-manager = %{pacemaker_version}

@@ -2,6 +2,7 @@
 // writes.
 #include "agents/native/mirror/control/private_text.h"
 #include "agents/native/mirror/control/resource_text.h"
+#include "agents/native/mirror/control/tunnel_file.h"
 #include "agents/native/mirror/core/driver.h"
 #include "agents/native/mirror/core/peer_message.h"
 #include "agents/native/mirror/core/verification.h"
@@ -25,7 +26,9 @@ std::vector<std::string> systole::fuzz::seeds() {
       " 0: cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C r-----\n"
       "    ns:1 nr:2 dw:3 dr:4 al:5 bm:0 lo:0 pe:1 ua:0 ap:0 ep:1 wo:f oos:4096\n"
       "\t[==>.................] sync'ed: 15.0% (4096/8192)K\n";
+  const mirror::TunnelEnd end{"a", "::1", std::string(44, 'A'), std::string(44, 'B')};
   return {proc_drbd,
+          to_text(mirror::Tunnel{7789, true, {end, end}}),
           "call helper name:db conn-name:peer volume:0 helper:split-brain",
           to_text(mirror::PeerMessage{.token = "a", .window_seconds = 9, .is_linked = true}),
           to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
@@ -43,6 +46,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   systole::model::DrbdEvents events;
   systole::model::read_event(text, events);
   read_twice(mirror::parse_peer_message, text);
+  read_twice(mirror::parse_tunnel, text);
   read_twice(mirror::parse_write_count, text);
   read_twice(mirror::parse_verify_record, text);
   read_twice(systole::model::parse_mirror_report, text);

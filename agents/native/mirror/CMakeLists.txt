@@ -20,7 +20,7 @@ systole_core_library(agents_native_mirror_core
 # How the agent reaches the watcher. `systole` uses the names and paths.
 systole_library(agents_native_mirror_control
   SOURCES control/channel.cc control/settings.cc control/disk_facts.cc control/resource_text.cc
-          control/resource_syntax.cc control/private_text.cc
+          control/resource_syntax.cc control/private_text.cc control/tunnel_file.cc
   DEPS agents_native_common agents_native_mirror_core
 )
 
@@ -44,11 +44,12 @@ systole_library(agents_native_mirror_watcher
     watcher/log_lines.cc
     watcher/publisher.cc
     watcher/storage_probe.cc
+    watcher/tunnel_follower.cc
     watcher/watcher.cc
     watcher/count_exchange.cc
     watcher/disk_follower.cc
   DEPS agents_native_mirror_disk agents_native_mirror_tools fencing_configuration lib_client lib_daemon lib_mounts lib_process
-       lib_witness
+       lib_netlink lib_witness
 )
 systole_executable(systole_mirror OUTPUT systole-mirror
   SOURCES watcher/main.cc
@@ -58,6 +59,6 @@ systole_executable(systole_mirror OUTPUT systole-mirror
 
 systole_native_agent(agents_native_mirror AGENT mirror STATIC_RUNTIME
   SOURCES agent/actions.cc agent/disk_command.cc agent/handler.cc agent/own_disk.cc agent/watcher_process.cc main.cc
-          agent/package_upgrade.cc
+          agent/package_upgrade.cc agent/tunnel.cc
   DEPS agents_native_mirror_disk agents_native_mirror_tools
 )

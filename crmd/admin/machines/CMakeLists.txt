@@ -12,6 +12,7 @@ systole_library(crmd_admin_machines
     foreground.cc
     machine.cc
     managed_units.cc
+    mount_points.cc
     network.cc
     new_node.cc
     protocol.cc

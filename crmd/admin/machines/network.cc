@@ -4,6 +4,7 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/time.h>
 
 #include <algorithm>
 #include <array>
@@ -81,6 +82,39 @@ base::Result<process::UniqueFd> bind_datagrams(const std::string& address, std::
     return process::system_error(what, errno);
   }
   return socket;
+}
+
+base::Result<process::UniqueFd> listen_for_connections(const std::string& address,
+                                                       std::uint16_t port) {
+  const std::string what = base::cat("use TCP port ", port, " of ", address);
+  const AddressList found = look_up(address, port, 0);
+  if (!found) return process::system_error(what, EADDRNOTAVAIL);
+  process::UniqueFd socket(
+      ::socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  // An established connection may have the port.
+  const int yes = 1;
+  if (socket && ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0 &&
+      ::bind(socket.get(), found->ai_addr, found->ai_addrlen) == 0 &&
+      ::listen(socket.get(), SOMAXCONN) == 0)
+    return socket;
+  if (errno == EADDRINUSE) return process::UniqueFd();
+  return process::system_error(what, errno);
+}
+
+base::Result<void> try_connection(const std::string& from, const std::string& to,
+                                  std::uint16_t port) {
+  constexpr timeval kPatience{.tv_sec = 5, .tv_usec = 0};
+  const std::string what = base::cat("connect to port ", port, " of ", to);
+  const AddressList own = look_up(from, 0, 0);
+  const AddressList peer = look_up(to, port, 0);
+  if (!own || !peer) return process::system_error(what, EADDRNOTAVAIL);
+  const process::UniqueFd socket(::socket(own->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (socket &&
+      ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &kPatience, sizeof kPatience) == 0 &&
+      ::bind(socket.get(), own->ai_addr, own->ai_addrlen) == 0 &&
+      ::connect(socket.get(), peer->ai_addr, peer->ai_addrlen) == 0)
+    return {};
+  return process::system_error(what, errno == EINPROGRESS ? ETIMEDOUT : errno);
 }
 
 base::Result<void> send_probe(const std::string& from, const std::string& to, std::uint16_t port) {

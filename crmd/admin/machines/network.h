@@ -8,7 +8,7 @@
 #include "lib/base/result.h"
 #include "lib/process/unique_fd.h"
 
-/// The addresses of this machine, and a test of Corosync's ports with a datagram.
+/// The addresses of this machine, and tests of the ports between nodes.
 namespace systole::crmd::machines {
 
 /// The usual spelling of an IPv4 or IPv6 address; nothing for other text.
@@ -22,6 +22,14 @@ bool is_own_address(const std::string& host);
 
 /// A socket that does not block. Port 0 is any.
 base::Result<process::UniqueFd> bind_datagrams(const std::string& address, std::uint16_t port);
+
+/// A socket on which the kernel accepts TCP connections. It is empty if the port has a listener.
+base::Result<process::UniqueFd> listen_for_connections(const std::string& address,
+                                                       std::uint16_t port);
+
+/// Opens a TCP connection and closes it again.
+base::Result<void> try_connection(const std::string& from, const std::string& to,
+                                  std::uint16_t port);
 
 /// Sends the text `from` from that address.
 base::Result<void> send_probe(const std::string& from, const std::string& to, std::uint16_t port);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "crmd/admin/machines/conf_rollout.h"
+#include "crmd/admin/machines/mount_points.h"
 #include "crmd/admin/machines/network.h"
 #include "crmd/admin/machines/sbd.h"
 #include "crmd/admin/machines/site.h"
@@ -216,6 +217,7 @@ Steps retire(Machine& node, const corosync_conf::Settings& settings, Runner& run
                               node.backup_folder(), "."),
            .run = disable},
           passive_step([&] { return remove_conditions(node, {}, runner); }),
+          passive_step([&] { return release_mount_points(node, {}); }),
           {.run = [&] { return clear_machine(node); }},
           {.run = [&] { return node.set_aside("/etc/corosync", "authkey"); }},
           {.run = [&] { return node.set_aside("/etc/corosync", "corosync.conf"); }}};

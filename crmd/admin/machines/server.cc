@@ -97,7 +97,8 @@ Result<Message> serve_listen(const Message& request, Listeners& listeners) {
   if (!is_own_address(request[1])) {
     return {Errc::kNotFound, cat("no interface has the address ", request[1])};
   }
-  auto socket = bind_datagrams(request[1], port_in(request[2]));
+  auto socket = request[0] == "listen" ? bind_datagrams(request[1], port_in(request[2]))
+                                       : listen_for_connections(request[1], port_in(request[2]));
   if (!socket) return socket.error();
   listeners.push_back(*std::move(socket));
   return Message();
@@ -106,6 +107,11 @@ Result<Message> serve_listen(const Message& request, Listeners& listeners) {
 /// FROM TO PORT
 Result<Message> serve_probe(const Message& request, Listeners& /*listeners*/) {
   return nothing_or_error(send_probe(request[1], request[2], port_in(request[3])));
+}
+
+/// FROM TO PORT
+Result<Message> serve_connect(const Message& request, Listeners& /*listeners*/) {
+  return nothing_or_error(try_connection(request[1], request[2], port_in(request[3])));
 }
 
 Result<Message> serve_received(const Message& /*request*/, Listeners& listeners) {
@@ -134,6 +140,7 @@ constexpr std::array kRequests = {
     RequestRow{"write", 10, serve_write},      RequestRow{"agent", 5, serve_agent},
     RequestRow{"listen", 3, serve_listen},     RequestRow{"probe", 4, serve_probe},
     RequestRow{"received", 1, serve_received}, RequestRow{"unlisten", 1, serve_unlisten},
+    RequestRow{"listen-tcp", 3, serve_listen}, RequestRow{"connect", 4, serve_connect},
 };
 
 Result<Message> serve_line(std::string_view line, Listeners& listeners) {

@@ -2,12 +2,15 @@
 systole_library(crmd_admin_mirrors
   SOURCES
     configured.cc
+    contents.cc
     departure.cc
     directory.cc
     disk.cc
     drbd.cc
     ends.cc
     further_directories.cc
+    link.cc
+    link_choice.cc
     lone_copy.cc
     readdress.cc
     resource_file.cc

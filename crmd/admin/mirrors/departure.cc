@@ -1,5 +1,6 @@
 #include "crmd/admin/mirrors/departure.h"
 
+#include "crmd/admin/machines/mount_points.h"
 #include "crmd/admin/mirrors/directory.h"
 #include "crmd/admin/mirrors/further_directories.h"
 #include "crmd/admin/mirrors/setup.h"
@@ -93,8 +94,8 @@ base::Result<std::vector<std::string>> Departure::put_copies_in_place() {
     const auto rename = [this](const std::string& from, const std::string& to) {
       return node_.execute({{"mv", "--no-target-directory", "--", from, to}});
     };
-    base::Result<void> done =
-        present->has_data ? rename(directory, *original) : base::Result<void>();
+    base::Result<void> done = machines::release_mount_points(node_, {directory});
+    if (done && present->has_data) done = rename(directory, *original);
     if (done) done = rename(copy_of(directory), directory);
     if (done) done = node_.execute({{"sync", "--file-system", "--", directory}});
     if (!done)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/admin/machines/mount_points.h"
 #include "crmd/admin/mirrors/disk.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -23,25 +24,21 @@ base::Result<void> require_no_mount(machines::Machine& node, const std::string& 
   return {};
 }
 
-struct IdDifferences {
-  std::vector<std::string> clauses;
-  std::vector<std::string> commands;  ///< for the peer
-};
-
 /// With the home and the shell that the user has on `source`, because a login depends on them.
-std::string add_user_command(machines::Machine& source, std::string_view user) {
+std::vector<std::string> add_user_command(machines::Machine& source, std::string_view user) {
   const std::string entry = source.run({{"getent", "passwd", std::string(user)}}).value_or("");
-  std::string command = "useradd --system --no-user-group ";
+  std::vector<std::string> command = {"useradd", "--system", "--no-user-group"};
   // The home and the shell are the last two fields.
   std::string_view line = base::trim(entry);
-  for (const std::string_view option : {"--shell ", "--home-dir "}) {
+  for (const char* option : {"--shell", "--home-dir"}) {
     const std::size_t colon = line.rfind(':');
     if (colon == std::string_view::npos) break;
     if (const std::string_view path = line.substr(colon + 1); path.starts_with('/'))
-      command += base::cat(option, base::shell_quote(path), " ");
+      command.insert(command.end(), {option, std::string(path)});
     line = line.substr(0, colon);
   }
-  return command + base::shell_quote(user);
+  command.emplace_back(user);
+  return command;
 }
 
 /// `owner` is "passwd ID NAME" or "group ID NAME".
@@ -54,14 +51,14 @@ base::Result<void> compare_id(machines::Machine& source, machines::Machine& peer
   const std::vector<std::string_view> fields = base::split(entry->out, ":");
   const bool exists = fields.size() > 2;
   if (exists && fields[2] == owner[1]) return {};
-  const std::string name = base::shell_quote(owner[2]);
   const std::string_view kind = owner[0] == "passwd" ? "user" : "group";
   found.clauses.push_back(base::cat(
       "the ", kind, " ", owner[2], " has the id ", owner[1], " on ", source.name(), ", but ",
       exists ? base::cat("the id ", fields[2]) : "does not exist", " on ", peer.name()));
   if (kind == "user" && !exists) found.commands.push_back(add_user_command(source, owner[2]));
-  found.commands.push_back(
-      base::cat("/usr/share/systole/set-id --restart-units ", kind, " ", name, " ", owner[1]));
+  found.lacks_user = found.lacks_user || (kind == "user" && !exists);
+  found.commands.push_back({"/usr/share/systole/set-id", "--restart-units", std::string(kind),
+                            std::string(owner[2]), std::string(owner[1])});
   return {};
 }
 
@@ -131,24 +128,39 @@ base::Result<void> require_free_space(machines::Machine& node, const std::string
                     " free, and the copy needs ", size_text(bytes + kReserve))};
 }
 
+std::string IdDifferences::text(const machines::Machine& peer) const {
+  std::string result =
+      base::cat(base::join(clauses, ",\n  and "), ".\nFirst run on ", peer.name(), ":");
+  for (const std::vector<std::string>& command : commands) {
+    result += "\n ";
+    for (const std::string& word : command) result += " " + base::shell_quote(word);
+  }
+  return result;
+}
+
+base::Result<IdDifferences> compare_ids(machines::Machine& source, machines::Machine& peer,
+                                        std::string_view owners) {
+  IdDifferences found;
+  for (const std::string_view line : base::split(owners, "\n")) {
+    if (auto done = compare_id(source, peer, base::split(line, " "), found); !done)
+      return done.error();
+  }
+  return found;
+}
+
 base::Result<void> require_same_ids(machines::Machine& source, machines::Machine& peer,
-                                    const std::vector<std::string>& paths, int levels) {
+                                    const std::vector<std::string>& paths) {
   if (paths.empty()) return {};
   machines::Job list{
-      {"sh", "-c", R"(find "$@" -maxdepth "$0" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)",
-       base::cat(levels)},
+      {"sh", "-c", R"(find "$@" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)", "sh"},
       "",
       kWalkTimeout};
   list.argv.insert(list.argv.end(), paths.begin(), paths.end());
   const auto owners = source.run(list);
-  if (!owners) return owners.error();
-  IdDifferences found;
-  for (const std::string_view line : base::split(*owners, "\n")) {
-    if (auto done = compare_id(source, peer, base::split(line, " "), found); !done) return done;
-  }
-  if (found.clauses.empty()) return {};
-  return {base::Errc::kUnsafe, base::cat(base::join(found.clauses, ",\n  and "), ".\nFirst run on ",
-                                         peer.name(), ":\n  ", base::join(found.commands, "\n  "))};
+  const auto found = owners ? compare_ids(source, peer, *owners) : owners.error();
+  if (!found) return found.error();
+  if (found->clauses.empty()) return {};
+  return {base::Errc::kUnsafe, found->text(peer)};
 }
 
 std::string copy_unit(const std::string& mirror) {
@@ -222,8 +234,8 @@ base::Result<std::string> name_for_original(machines::Machine& node, const std::
 base::Result<void> replace_with_empty(machines::Machine& node, const std::string& path,
                                       const std::string& original) {
   const auto old = node.list(path, machines::Depth::kItself);
-  auto done =
-      old ? node.execute({{"mv", "--no-target-directory", "--", path, original}}) : old.error();
+  auto done = old ? machines::release_mount_points(node, {path}) : old.error();
+  if (done) done = node.execute({{"mv", "--no-target-directory", "--", path, original}});
   if (done && !old->empty()) done = node.write(old->front(), "");
   return done ? node.execute({{"sync", "--file-system", "--", original}}) : done;
 }

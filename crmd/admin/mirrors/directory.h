@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <string>
 #include <vector>
 
@@ -43,11 +42,22 @@ base::Error unclear_source(const std::string& path, const machines::Machine& nod
 base::Result<void> require_free_space(machines::Machine& node, const std::string& path,
                                       std::uint64_t bytes);
 
+struct IdDifferences {
+  std::vector<std::string> clauses;
+  std::vector<std::vector<std::string>> commands;  ///< that end them, on the peer
+  bool lacks_user = false;
+
+  std::string text(const machines::Machine& peer) const;
+};
+
+/// Each line of `owners` is "passwd ID NAME" or "group ID NAME", as `source` has them.
+base::Result<IdDifferences> compare_ids(machines::Machine& source, machines::Machine& peer,
+                                        std::string_view owners);
+
 /// kUnsafe unless each user and group that owns something in the directories on `source` has the
-/// same id on `peer`. The message has all differences. It looks at most `levels` deep.
+/// same id on `peer`. The message has all differences.
 base::Result<void> require_same_ids(machines::Machine& source, machines::Machine& peer,
-                                    const std::vector<std::string>& paths,
-                                    int levels = std::numeric_limits<int>::max());
+                                    const std::vector<std::string>& paths);
 
 /// The unit in which run_copy() works.
 std::string copy_unit(const std::string& mirror);

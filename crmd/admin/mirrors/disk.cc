@@ -38,7 +38,22 @@ base::Result<mirror::DiskFacts> show_disk(machines::Machine& node, std::vector<s
           base::cat("the mirror's agent on ", node.name(), " did not describe the disk")};
 }
 
+/// DRBD's metadata have a log of 36 KiB, and a bitmap with 4 KiB for each 128 MiB of the disk.
+std::uint64_t room_beside_metadata(std::uint64_t disk_bytes) {
+  constexpr std::uint64_t kBlock = 4096;
+  constexpr std::uint64_t kBytesPerBitmapBlock = 128U << 20U;
+  const std::uint64_t metadata =
+      (9 + (disk_bytes + kBytesPerBitmapBlock - 1) / kBytesPerBitmapBlock) * kBlock;
+  const std::uint64_t whole_blocks = disk_bytes / kBlock * kBlock;
+  return whole_blocks - std::min(whole_blocks, metadata);
+}
+
 }  // namespace
+
+std::uint64_t Disk::mirror_size() const {
+  return facts.mirror_bytes ? static_cast<std::uint64_t>(*facts.mirror_bytes)
+                            : room_beside_metadata(size);
+}
 
 bool Disk::is_complete_copy() const {
   return !facts.file_system.empty() && !facts.is_half_copied &&
@@ -122,12 +137,11 @@ base::Result<void> require_blank_or_own(Disk disk, const std::string& uuid) {
 }
 
 base::Result<void> require_room(const Disk& disk, std::uint64_t bytes) {
-  // DRBD keeps one bit for each 4 KiB, and a log.
-  const std::uint64_t needed = bytes + bytes / 32768 + 40960;
-  if (disk.size >= needed) return {};
+  const std::uint64_t room = room_beside_metadata(disk.size);
+  if (room >= bytes) return {};
   return {base::Errc::kNoSpace,
-          base::cat(disk.title, " is too small: it has ", size_text(disk.size),
-                    ", and needs more than ", size_text(needed))};
+          base::cat(disk.title, " is too small: it has ", size_text(disk.size), ", and needs ",
+                    size_text(bytes - room), " more")};
 }
 
 std::string size_text(std::uint64_t bytes) {

@@ -26,6 +26,8 @@ struct Disk {
   std::vector<Signature> signatures{};
   mirror::DiskFacts facts{};
 
+  /// The size of the DRBD device that this copy has had, or else the most that the disk can hold.
+  std::uint64_t mirror_size() const;
   bool is_complete_copy() const;
   /// Also true for a copy that has not received any data yet.
   bool is_copy_of(const std::string& file_system) const;

@@ -94,8 +94,31 @@ base::Result<std::string> read_generations(machines::Machine& node, const std::s
   return node.run(agent_job(node, "drbdadm", {"get-gi", name}));
 }
 
+machines::Job tunnel_job(const machines::Machine& node, std::string verb, std::string name) {
+  return agent_job(node, "tunnel", {std::move(verb), std::move(name)});
+}
+
+machines::Step write_tunnel_step(machines::Machine& node, const std::string& name,
+                                 const mirror::Tunnel& tunnel) {
+  return machines::write_step("", node, {.path = mirror::tunnel_path(name), .mode = 0600},
+                              mirror::to_text(tunnel), tunnel_job(node, "apply", name));
+}
+
+base::Result<void> remove_tunnel(machines::Machine& node, const std::string& name) {
+  const auto file = node.read(mirror::tunnel_path(name));
+  if (!file) return file.error();
+  if (!file->has_value()) return {};
+  // In one job, because a repeated command would not notice an interface without its file.
+  machines::Job job = tunnel_job(node, "apply", name);
+  job.argv.insert(job.argv.begin(), {"sh", "-ec", R"(rm -f "$0"; sync "${0%/*}"; exec "$@")",
+                                     mirror::tunnel_path(name)});
+  return node.execute(job);
+}
+
 base::Result<void> bring_up(machines::Machine& node, const std::string& name) {
-  base::Result<void> done = node.execute({{"modprobe", "drbd"}});
+  const auto tunnel = node.read(mirror::tunnel_path(name));
+  base::Result<void> done = tunnel ? node.execute({{"modprobe", "drbd"}}) : tunnel.error();
+  if (done && tunnel->has_value()) done = node.execute(tunnel_job(node, "apply", name));
   if (done) done = tell_about_disk(node, {"find", name});
   return done ? drbdadm(node, name, {"adjust"}) : done;
 }
@@ -107,7 +130,7 @@ base::Result<void> await_connection(machines::Machine& node, const std::string& 
     if (state->is_established()) return {};
     return {base::Errc::kUnreachable,
             base::cat("DRBD on ", node.name(), " does not connect to its peer (", state->connection,
-                      "). Open the TCP port of ", resource_path(name),
+                      "). Open the port of ", resource_path(name),
                       " in both firewalls, and see dmesg")};
   });
 }

@@ -3,7 +3,9 @@
 #include <cstdint>
 #include <string>
 
+#include "agents/native/mirror/control/tunnel_file.h"
 #include "crmd/admin/machines/machine.h"
+#include "crmd/admin/machines/step.h"
 
 /// DRBD on one node.
 namespace systole::crmd::mirrors {
@@ -70,7 +72,16 @@ base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
 /// The output of `drbdadm get-gi`: the copy's generation ids and flags. The module must be loaded.
 base::Result<std::string> read_generations(machines::Machine& node, const std::string& name);
 
-/// Loads the module, finds the disk, and makes the resource run as its file says.
+/// A request of agents/native/mirror/agent/tunnel.h.
+machines::Job tunnel_job(const machines::Machine& node, std::string verb, std::string name);
+/// Writes the tunnel file, and puts it into effect.
+machines::Step write_tunnel_step(machines::Machine& node, const std::string& name,
+                                 const mirror::Tunnel& tunnel);
+/// Does nothing if the node has no such tunnel.
+base::Result<void> remove_tunnel(machines::Machine& node, const std::string& name);
+
+/// Loads the module, sets up the tunnel, finds the disk, and makes the resource run as its file
+/// says.
 base::Result<void> bring_up(machines::Machine& node, const std::string& name);
 
 /// Waits until this node has finished its handshake with the peer. The peer may finish later.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "agents/native/filesystem/mount_point.h"
 #include "crmd/admin/machines/retry.h"
 #include "crmd/admin/mirrors/disk.h"
 #include "crmd/admin/mirrors/drbd.h"
@@ -38,13 +39,14 @@ discard-draft) rm -rf "$covered/.unfinished" "$covered/.began"
 esac)sh";
 
 /// Also runs in a namespace of its own. A rename of the directory would take the cluster's mount
-/// along, so its entries are moved.
+/// along, so its entries are moved. The agent $2 then locks it as the mount point of $3.
 constexpr const char* kClearingScript = R"sh(while mountpoint -q "$0"; do umount --lazy "$0"; done
 [ -d "$0" ] && [ -n "$(find "$0" -mindepth 1 -print -quit)" ] || exit 0
 mkdir -m 700 "$1"
 chown --reference="$0" "$1"
 chmod --reference="$0" "$1"
-find "$0" -mindepth 1 -maxdepth 1 -exec mv -t "$1" -- {} +)sh";
+find "$0" -mindepth 1 -maxdepth 1 -exec mv -t "$1" -- {} +
+"$2" mount-point lock "$3" "$0")sh";
 
 std::vector<std::string> addition_command(const DirectoryAddition& addition, const char* action) {
   return {"unshare",
@@ -194,11 +196,13 @@ machines::Steps copying_steps(const DirectoryAddition& addition) {
 machines::Steps clearing_steps(const DirectoryAddition& addition) {
   machines::Steps steps;
   for (machines::Machine* node : {addition.serving, addition.standby}) {
-    const auto clear = [node, directory = addition.directory]() -> base::Result<void> {
+    const auto clear = [node, directory = addition.directory,
+                        first = addition.first]() -> base::Result<void> {
       const auto original = name_for_original(*node, directory);
       if (!original) return original.error();
       return node->execute(
-          {{"unshare", "--mount", "sh", "-ec", kClearingScript, directory, *original}});
+          {{"unshare", "--mount", "sh", "-ec", kClearingScript, directory, *original,
+            std::string(native::filesystem::kAgentPath), folder_for(first, directory)}});
     };
     steps.push_back({.description = base::cat("Setting the original of ", addition.directory,
                                               " aside on ", node->name(), "."),

@@ -31,11 +31,26 @@ base::Result<void> reconnect_mirror(const std::string& name,
   return running.size() < 2 ? base::Result<void>() : await_connection(*running.front(), name);
 }
 
+/// The step comes before all others, so that DRBD never uses a new address without the tunnel.
+base::Result<void> move_tunnel(machines::Machine& node, const std::string& name,
+                               const std::map<std::string, std::string>& changes,
+                               machines::Steps& steps) {
+  const auto file = node.read(mirror::tunnel_path(name));
+  if (!file) return file.error();
+  std::optional<mirror::Tunnel> tunnel = mirror::parse_tunnel(file->value_or(""));
+  if (!tunnel) return {};
+  for (mirror::TunnelEnd& end : tunnel->ends) {
+    if (changes.contains(end.address)) end.address = changes.at(end.address);
+  }
+  steps.insert(steps.begin(), write_tunnel_step(node, name, *tunnel));
+  return {};
+}
+
 }  // namespace
 
 base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Machine*>& nodes,
                                                  const std::map<std::string, std::string>& changes,
-                                                 OldAddresses old) {
+                                                 OldAddresses old, const std::string& only) {
   machines::Steps steps;
   std::map<std::string, std::set<std::string>> new_addresses;  // by mirror
   std::map<std::string, std::vector<machines::Machine*>> ends;
@@ -44,13 +59,12 @@ base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Mac
     if (!files) return files.error();
     for (const machines::FileInfo& file : *files) {
       const std::string name = std::filesystem::path(file.path).stem();
-      if (file.path != resource_path(name) || file.kind != machines::FileInfo::Kind::kFile)
+      if (file.path != resource_path(name) || file.kind != machines::FileInfo::Kind::kFile ||
+          (!only.empty() && name != only))
         continue;
       const auto present = node->read(file.path);
       if (!present) return present.error();
       std::string text = present->value_or("");
-      if (old == OldAddresses::kStay && text.find(mirror::kResourceHeading) == std::string::npos)
-        continue;
       std::set<std::string> found;
       for (const auto& [from, to] : changes) {
         text = with_address(std::move(text), from, to);
@@ -58,6 +72,9 @@ base::Result<machines::Steps> plan_new_addresses(const std::vector<machines::Mac
       }
       if (found.empty()) continue;
       new_addresses[name].merge(found);
+      const auto moved = old == OldAddresses::kGo ? move_tunnel(*node, name, changes, steps)
+                                                  : base::Result<void>();
+      if (!moved) return moved.error();
       steps.push_back(machines::write_step(
           base::cat("Writing ", file.path, " on ", node->name(), "."), *node, file, text));
       if (!disk_in(text, node->name()).empty()) ends[name].push_back(node);

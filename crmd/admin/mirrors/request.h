@@ -20,6 +20,7 @@ struct MirrorRequest {
   std::string planned_files{};
   std::vector<std::string> further{};  ///< directories; see further_directories.h
   std::string running_on{};            ///< the node that runs the application; may be empty
+  std::vector<std::string> service_addresses{};  ///< of the whole cluster; see choose_link()
 
   std::vector<std::string> directories() const;
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "crmd/admin/machines/network.h"
 #include "crmd/admin/mirrors/drbd.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
@@ -22,16 +21,11 @@ Result<std::string> random_uuid() {
   return std::string(base::trim(*text));
 }
 
-/// The later link is the one that is more likely to be a direct cable.
 Result<MirrorSide> open_side(machines::RunningCluster& cluster, const std::string& name) {
   const auto node = cluster.session(name);
   if (!node) return node.error();
   if (auto installed = require_drbd(**node); !installed) return installed.error();
-  const auto& links = cluster.find(name)->links;
-  const std::vector<std::string> addresses =
-      machines::resolve(links.empty() ? name : links.rbegin()->second);
-  if (addresses.empty()) return {Errc::kNotFound, cat("cannot find the address of ", name)};
-  return MirrorSide{*node, addresses.front()};
+  return MirrorSide{*node};
 }
 
 Result<void> choose_nodes(machines::RunningCluster& cluster, MirrorSetup& setup) {
@@ -192,7 +186,7 @@ Result<void> check_filled(MirrorSetup& setup) {
             cat(source.title, " and ", peer.title, " are copies of different mirrors")};
   setup.has_one_copy = true;
   if (auto blank = require_blank(peer); !blank || peer.size >= source.size) return blank;
-  return require_room(peer, source.size);
+  return require_room(peer, source.mirror_size());
 }
 
 /// Without --from, the data are those of the only node that has some, or else of the node that runs
@@ -255,11 +249,13 @@ Result<void> inspect_directories(const MirrorRequest& request, MirrorSide& side)
 Result<void> compose_file(MirrorSetup& setup) {
   std::string used = setup.request.planned_files;
   MirrorSpec spec{setup.request.name};
+  // The tunnel of an interrupted run may keep its UDP port.
+  const char* sockets = setup.link.tunnels[0] || setup.link.tunnels[1] ? "-Htln" : "-Htuln";
   for (std::size_t i = 0; i < setup.sides.size(); ++i) {
     const MirrorSide& side = setup.sides.at(i);
     // drbdadm prints nothing after an error in any file.
     const auto listed = side.node->attempt(
-        {{"sh", "-c", "drbdadm dump || cat /etc/drbd.d/*.res; ss -Htln; ls /dev/drbd*"}});
+        {{"sh", "-c", "drbdadm dump || cat /etc/drbd.d/*.res; ss $0; ls /dev/drbd*", sockets}});
     if (!listed) return listed.error();
     used += listed->out;
     spec.ends.at(i) = {side.node->name(), side.address, side.disk.path, side.node->greeting()[2]};
@@ -271,10 +267,28 @@ Result<void> compose_file(MirrorSetup& setup) {
   if (!secret) return secret.error();
   spec.minor = free_minor(used);
   spec.port = free_port(used);
+  setup.link.port = static_cast<std::uint16_t>(spec.port);
   spec.secret = *secret;
   setup.text = resource_text(spec);
   setup.is_text_new = true;
   return {};
+}
+
+/// An earlier mirror that is taken back can move to a better link, because it does not run.
+Result<void> plan_link(machines::RunningCluster& cluster, MirrorSetup& setup) {
+  const std::vector<machines::Machine*> nodes = {setup.sides[0].node, setup.sides[1].node};
+  auto link =
+      survey_link({setup.request.name, nodes, links_between(nodes, cluster.settings().nodes),
+                   setup.request.service_addresses});
+  if (!link) return link.error();
+  setup.link = *std::move(link);
+  for (std::size_t i = 0; i < setup.sides.size(); ++i)
+    setup.sides.at(i).address = setup.link.link.addresses[i];
+  for (const auto& [from, to] : setup.link.moves) setup.text = with_address(setup.text, from, to);
+  if (auto made = setup.text.empty() ? compose_file(setup) : Result<void>(); !made) return made;
+  if (setup.link.port != 0) return test_link(setup.link);
+  return {Errc::kUnsupported,
+          cat(resource_path(setup.request.name), " lacks the nodes' addresses")};
 }
 
 }  // namespace
@@ -317,7 +331,7 @@ Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorReque
     make_source(setup, *earlier);
     done = check_filled(setup);
   }
-  if (done && setup.text.empty() && !is_in_use) done = compose_file(setup);
+  if (done && !is_in_use) done = plan_link(cluster, setup);
   if (!done) return done.error();
   for (const MirrorSide& side : setup.sides)
     setup.text = with_disk(setup.text, side.node->name(), side.disk.path);
@@ -340,6 +354,7 @@ std::vector<std::string> announce_mirror(const MirrorSetup& setup) {
     sentences.push_back(cat(disks, " become a mirror with a new ", setup.request.type,
                             " file system, as ", resource_path(setup.request.name), " says."));
   }
+  sentences.push_back(announce_link(setup.link));
   const std::vector<std::string> directories = setup.request.directories();
   if (setup.stage == Stage::kEmpty && source.total().has_data) {
     sentences.push_back(cat("The mirror gets the ", size_text(source.total().bytes), " of ",

@@ -7,6 +7,7 @@
 #include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/mirrors/directory.h"
 #include "crmd/admin/mirrors/disk.h"
+#include "crmd/admin/mirrors/link.h"
 #include "crmd/admin/mirrors/request.h"
 
 /// Makes the mirror of `systole service add --mirror`.
@@ -38,6 +39,7 @@ struct MirrorSetup {
   MirrorRequest request;  ///< with its type and nodes
   Stage stage = Stage::kEmpty;
   std::array<MirrorSide, 2> sides{};         ///< the source first
+  LinkPlan link{};                           ///< empty if it is in use
   std::string text{};                        ///< of the resource file
   std::string uuid{};                        ///< of the file system of an unfinished mirror
   std::string original{};                    ///< the new name of the source's directory

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "agents/native/mirror/control/settings.h"
+#include "crmd/admin/machines/mount_points.h"
 #include "crmd/admin/machines/retry.h"
 #include "crmd/admin/mirrors/drbd.h"
 #include "crmd/admin/mirrors/further_directories.h"
@@ -75,7 +76,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
       steps.back().is_done = [self = shared_from_this()] { return self->are_samples_equal(); };
     }
     steps.push_back(step("Handing the mirror over to the cluster.", &MirrorBuilder::hand_over,
-                         &MirrorBuilder::remove_scores));
+                         &MirrorBuilder::take_from_cluster));
     // The data are in the mirror, and the service cannot run without it.
     if (setup_.stage != MirrorSetup::Stage::kEmpty) {
       for (machines::Step& each : steps) each.take_back = nullptr;
@@ -141,9 +142,13 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     return source_.execute({{"rmdir", "--ignore-fail-on-non-empty", "--", setup_.original}});
   }
 
-  base::Result<void> remove_scores() {
-    const base::Result<void> done = source_.execute(score_job(source_, {"--delete"}));
-    return done ? peer_.execute(score_job(peer_, {"--delete"})) : done;
+  base::Result<void> take_from_cluster() {
+    base::Result<void> done;
+    for (machines::Machine* node : {&source_, &peer_}) {
+      if (done) done = machines::release_mount_points(*node, directories_);
+      if (done) done = node->execute(score_job(*node, {"--delete"}));
+    }
+    return done;
   }
 
   base::Result<void> write_note() {
@@ -158,8 +163,9 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     const auto found = node.list(original->second, machines::Depth::kItself);
     if (!found) return found.error();
     if (found->empty()) return {};
-    const auto moved =
-        node.execute({{"mv", "--no-target-directory", "--", original->second, directory}});
+    base::Result<void> moved = machines::release_mount_points(node, {directory});
+    if (moved)
+      moved = node.execute({{"mv", "--no-target-directory", "--", original->second, directory}});
     return moved ? node.execute({{"sync", "--file-system", "--", directory}}) : moved;
   }
 
@@ -201,7 +207,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   base::Result<void> claim_disks() {
-    base::Result<void> done;
+    base::Result<void> done = machines::release_mount_points(source_, directories_);
     for (const std::string& directory : directories_) {
       if (done) done = require_unused(source_, directory);
       // keep_original() takes a directory that is newer than the note for one that has changed.

@@ -6,6 +6,7 @@ systole_library(crmd_admin_services
     agent_text.cc
     candidates.cc
     claims.cc
+    client_addresses.cc
     cluster_files.cc
     description.cc
     edit_review.cc
@@ -29,6 +30,7 @@ systole_library(crmd_admin_services
     settings_copy.cc
     stopping.cc
     unit_takeover.cc
+    unused_mount_points.cc
     way_back.cc
     wishes.cc
     witness_cover.cc

@@ -7,6 +7,7 @@
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/service_index.h"
 #include "crmd/admin/services/stopping.h"
+#include "crmd/admin/services/unused_mount_points.h"
 #include "crmd/admin/services/witness_cover.h"
 #include "crmd/facts/fence_agents.h"
 #include "crmd/facts/setting_names.h"
@@ -193,6 +194,7 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
   if (const auto done = review_.run(application, *std::move(made)); !done) return done.error();
   if (application.is_confirmed()) {
     if (auto finished = first_starts_.finish(application); !finished) return finished.error();
+    release_unused_mount_points(source_, before, review_);
     remove_unused_conditions(source_, before, review_);
   }
   if (application.verdict() != change::Verdict::kRefused) {

@@ -7,6 +7,7 @@
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/service_change.h"
 #include "crmd/admin/services/stopping.h"
+#include "crmd/admin/services/unused_mount_points.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 
@@ -54,6 +55,7 @@ class PlainService {
               cat(copied.error().message, "\n", service_.name, " stays in the cluster.")};
     }
     if (const auto left = leave_cluster(); !left) return edit_.runner().explain(left.error());
+    release_unused_mount_points(application_.source(), before, edit_);
     remove_unused_conditions(application_.source(), before, edit_);
     for (const machines::Step& step : starts_) {
       const auto done = edit_.runner().run({step});

@@ -17,7 +17,7 @@ KERNEL = "linux-image-amd64"
 SYSTEM = ("systemd-sysv", "udev", "dbus", "apparmor", "initramfs-tools", "zstd", "linux-sysctl-defaults", "ifupdown", "ifenslave",
           "iproute2", "netbase", "procps", "kmod", "e2fsprogs", "xfsprogs", "lvm2", "openssh-server", "sudo", "python3")
 # What the mail recipe and the page on the witness tell the reader to install.
-SERVICES = ("cyrus-imapd", "sasl2-bin", "libsasl2-modules", "drbd-utils", "etcd-server")
+SERVICES = ("cyrus-imapd", "sasl2-bin", "libsasl2-modules", "drbd-utils", "wireguard-tools", "etcd-server")
 CUSTOMIZE = pathlib.Path(__file__).with_name("customize.sh")
 NODE_SHELL = labs.HERE / "node_shell"
 SMALL_INITRAMFS = """set -e

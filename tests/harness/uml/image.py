@@ -31,10 +31,11 @@ SYSTEMD_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3"
 SERVICE_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus", "udev",
                     "openssh-server", "openssh-client", "socat", "nftables", "e2fsprogs", "attr", "curl", "drbd-utils", "ipvsadm",
                     "postgresql", "mariadb-server", "nfs-kernel-server", "nfs-common", "nginx", "python3-psycopg2",
-                    "python3-pymysql", "patroni", "etcd-server", "python3-etcd", "resource-agents-paf", "crmsh")
+                    "python3-pymysql", "patroni", "etcd-server", "python3-etcd", "resource-agents-paf", "crmsh", "wireguard-tools",
+                    "wireguard-go")
 # The least for a mirror, so that the default test run can afford it.
 MIRROR_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus", "udev",
-                   "openssh-server", "openssh-client", "socat", "e2fsprogs", "dmsetup", "drbd-utils")
+                   "openssh-server", "openssh-client", "socat", "e2fsprogs", "dmsetup", "drbd-utils", "wireguard-tools", "wireguard-go")
 ENGINE_PACKAGES = (*MIRROR_PACKAGES, "docker.io", "docker-compose", "busybox-static", "libvirt-daemon-system", "libvirt-clients",
                    "qemu-system-x86")
 APPLICATION_PACKAGES = (*MIRROR_PACKAGES, "curl", "apache2", "libapache2-mod-php", "php-mysql", "mariadb-server", "postfix",
@@ -50,6 +51,7 @@ KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVI
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g",
              "libyaml-cpp0.7")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"
+WG_QUICK = HERE / "wg_quick.sh"
 # The kernel starts this; all that a test may want to change is in the folder that the lab gives the node.
 INIT = """\
 #!/bin/sh
@@ -104,8 +106,10 @@ def locked(work):
 
 def debian_layers(work, kind):
     wanted = sorted({*KINDS[kind], *LIBRARIES, *roots.DEBIANS})
+    scripts = [FENCE_AGENT, WG_QUICK] if "wireguard-go" in wanted else [FENCE_AGENT]
     return roots.made(work, f"{kind}-debian", [roots.make_base(work)],
-                      [" ".join(wanted).encode(), INIT.encode(), FENCE_AGENT.read_bytes()], lambda root: install_debian(root, wanted))
+                      [" ".join(wanted).encode(), INIT.encode(), *map(pathlib.Path.read_bytes, scripts)],
+                      lambda root: install_debian(root, wanted))
 
 
 def install_debian(root, packages):
@@ -115,6 +119,9 @@ def install_debian(root, packages):
     roots.run("mount", "-o", "remount,bind,ro", root.file("/proc"))
     root.install(*packages)
     shutil.copy(FENCE_AGENT, root.file("/usr/sbin"))
+    if "wireguard-go" in packages:
+        root.run("dpkg-divert --rename --divert /usr/lib/wg-quick /usr/bin/wg-quick")
+        shutil.copy(WG_QUICK, root.file("/usr/bin/wg-quick"))
     root.file("/usr/lib/modules").symlink_to("uml/modules")
     root.file("/lab").mkdir()
     root.file("/usr/sbin/lab-init").write_text(INIT)

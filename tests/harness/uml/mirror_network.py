@@ -24,6 +24,14 @@ def create(lab: labs.Lab) -> None:
         side_of(node).run("ip ntable change name arp_cache dev eth0 base_reachable 2000 delay_probe 1000 ucast_probes 1")
 
 
+def add_cable(lab: labs.Lab, network: str) -> None:
+    """Gives each node a further card with an address such as NETWORK.1, until its next boot."""
+    number = network.split(".")[1]
+    for node in lab.nodes:
+        node.run(f"ip link add cable{number} link vec0 address 02:00:00:00:{number}:0{node.number} up type macvlan &&"
+                 f" ip address add {network}.{node.number}/24 dev cable{number}")
+
+
 @contextlib.contextmanager
 def dropping(lab: labs.Lab, hook: str, *matches: str) -> Iterator[None]:
     """The switch drops the packets that one of these expressions of nftables matches."""
@@ -42,8 +50,8 @@ def split(lab: labs.Lab) -> Fault:
 
 
 def broken_replication(lab: labs.Lab) -> Fault:
-    """Only DRBD's packets are lost."""
-    return dropping(lab, "forward", "tcp dport 7789-7790", "tcp sport 7789-7790")
+    """Only DRBD's packets are lost, with or without a tunnel."""
+    return dropping(lab, "forward", "tcp dport 7789-7790", "tcp sport 7789-7790", "udp dport 7789-7790")
 
 
 def ipmi_address(node: MirrorNode) -> str:

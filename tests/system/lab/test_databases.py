@@ -162,9 +162,10 @@ class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # The
         for _ in range(2):
             self.exits(0, f"systole mirror replace db {standby.name} /dev/sdc {YES}")
         self.wait(lambda: self.copy_of(standby) == "current", "the new disk has the data")
-        standby.run("cp /etc/passwd /tmp && sed -i 's/^postgres:x:/&9/' /etc/passwd")
+        standby.run("sed -i 's/^postgres:x:/&9/' /etc/passwd")
         self.exits(0, f"systole mirror replace db {standby.name} {YES}", "the user postgres has the id")
-        standby.run("cp /tmp/passwd /etc && sync")
+        self.assertEqual(standby.output("id -u postgres"), active.output("id -u postgres"))
+        standby.run("sync")
         self.assert_whole()
         self.move(active, standby)
         self.assert_whole()

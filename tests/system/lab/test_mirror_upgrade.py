@@ -88,6 +88,7 @@ class UpgradeFrom6(UpgradeTest):
         self.assertEqual(self.clients.restarts(), 0)
         self.assertEqual(self.primary.run("dmesg").stdout.count("Began resync"), resyncs)
         self.systole(self.primary, "config show --services | systole plan --prune -", "No changes")
+        self.systole(self.primary, "mirror link db --yes", "Encrypting the mirror db")
 
         for node in self.site.nodes:
             node.kill()

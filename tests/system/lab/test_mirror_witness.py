@@ -84,11 +84,10 @@ class WithWitness(MirrorTest):
 
     def test_discard_keeps_the_copy_if_the_peer_has_lost_its_address(self):
         """DRBD then gives up the connection too, as it does with an unrelated copy, which discard would invalidate."""
-        for node in self.site.nodes:
-            node.run(f"ip address replace 10.96.0.{node.number}/24 dev eth0")
+        mirror_network.add_cable(self.site, "10.96.0")
         self.systole(self.standby, "cluster link add node1=10.96.0.1 node2=10.96.0.2", "Connecting the mirror db")
         self.assert_whole()
-        address = f"10.96.0.{self.primary.number}/24 dev eth0"
+        address = f"10.96.0.{self.primary.number}/24 dev cable96"
         self.primary.run(f"ip address del {address}")
         try:
             labs.wait_until(lambda: "cs:StandAlone" in self.primary.ask("cat /proc/drbd"), SECONDS, "DRBD gives up", 1)
@@ -116,11 +115,10 @@ class WithWitness(MirrorTest):
         own = "skip { address 10.99.0.1:7800; }\n"
         self.primary.run(f"printf '{own}' >/etc/drbd.d/own.res")
         self.addCleanup(self.primary.run, "rm /etc/drbd.d/own.res")
-        for node in self.site.nodes:
-            node.run(f"ip address add 10.97.0.{node.number}/24 dev eth0")
+        mirror_network.add_cable(self.site, "10.97.0")
 
         def change_link(command, network, *texts):
-            self.systole(self.standby, f"cluster link {command}", "Connecting the mirror db", *texts)
+            self.systole(self.standby, f"cluster link {command}", *texts)
             self.assert_whole()
             connections = self.primary.ask("ss -Htn state established '( sport = 7789 or dport = 7789 )'")
             self.assertEqual(connections.count(network), 4, connections)
@@ -128,9 +126,9 @@ class WithWitness(MirrorTest):
 
         add = "add node1=10.97.0.1 node2=10.97.0.2"
         with mirror_network.dropping(self.site, "forward", "ip daddr 10.97.0.0/24 tcp dport 7789"):
-            change_link(add, "10.99.0.", "Link 1 connects all nodes", "the mirrors have not moved to link 1")
-        change_link(add, "10.97.0.")
-        change_link("remove 1", "10.99.0.")
+            change_link(add, "10.99.0.", "Link 1 connects all nodes", "the mirrors have not moved", "needs TCP port 7789")
+        change_link(add, "10.97.0.", "Connecting the mirror db")
+        change_link("remove 1", "10.99.0.", "Connecting the mirror db")
 
     def test_a_read_only_standby_is_reported(self):
         """Its Corosync would exit during a failover, because it cannot store the new ring."""
@@ -158,7 +156,7 @@ class WithWitness(MirrorTest):
 
     def test_a_link_that_drops_large_packets_is_left_alone(self):
         """Each connection would stop the writes again, because only the pings pass."""
-        large = [f"tcp {end} 7789 meta length > 1400" for end in ("sport", "dport")]
+        large = ["udp dport 7789 meta length > 1400"]
         with mirror_network.dropping(self.site, "forward", *large):
             labs.wait_until(lambda: "cs:StandAlone" in self.primary.ask("cat /proc/drbd"), SECONDS, "the primary disconnects", 2)
             self.clients.wait_for_commits()

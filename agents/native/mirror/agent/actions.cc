@@ -8,6 +8,7 @@
 
 #include "agents/native/mirror/agent/disk_command.h"
 #include "agents/native/mirror/agent/own_disk.h"
+#include "agents/native/mirror/agent/tunnel.h"
 #include "agents/native/mirror/agent/watcher_process.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/control/drbd_tools.h"
@@ -237,6 +238,10 @@ Outcome start(const Call& call) {
   const Result<void> loaded = load_driver(call);
   if (!loaded && settings_of(call)) return {Exit::kInstalled, loaded.error().message};
   if (Outcome valid = validate(call); !valid.ok()) return valid;
+  // Without its tunnel the copy cannot connect, but it can serve.
+  const Result<void> tunnel = apply_tunnel(name_of(call));
+  if (!tunnel && tunnel.error().code == Errc::kUnsafe) return native::failed(tunnel.error());
+  tolerate(tunnel);
   const auto device = bring_up(call);
   const auto watched = device ? ensure_watcher(call, *device, call.timeout() / 4) : device.error();
   if (!watched) return native::failed(watched.error());

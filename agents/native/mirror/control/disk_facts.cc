@@ -20,6 +20,7 @@ constexpr auto kFactsFields = std::to_array<model::WordField<DiskFacts>>({
     {.name = "last-directory", .text = &DiskFacts::last_directory},
     {.name = "largest-sector", .number = &DiskFacts::largest_sector},
     {.name = "metadata", .flag = &DiskFacts::has_metadata},
+    {.name = "mirror-bytes", .number = &DiskFacts::mirror_bytes},
     {.name = "unused", .flag = &DiskFacts::is_unused},
     {.name = "half-copied", .flag = &DiskFacts::is_half_copied},
     {.name = "outdated", .flag = &DiskFacts::is_outdated},

@@ -47,6 +47,19 @@ std::string disk_in(std::string_view text, std::string_view host) {
   return std::string(disk);
 }
 
+Endpoint endpoint_in(std::string_view text, std::string_view host) {
+  for (const Statement& each :
+       statements_in(find_host(text, host).value_or(Statement()).body.value_or(""))) {
+    const std::string_view value = each.words.back();
+    const std::size_t colon = value.rfind(':');
+    if (each.keyword() != "address" || colon == std::string_view::npos) continue;
+    const Words address = base::split(value.substr(0, colon), "[]");
+    if (address.size() == 1)
+      return {std::string(address[0]), base::parse_integer<std::int64_t>(value.substr(colon + 1))};
+  }
+  return {};
+}
+
 std::string with_disk(std::string text, std::string_view host, std::string_view disk) {
   const std::string_view old = find_disk(text, host);
   if (old.empty()) return text;

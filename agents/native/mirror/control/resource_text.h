@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +23,12 @@ std::vector<std::string_view> resource_words(std::string_view text);
 /// These two are empty if the text does not have them. The disk is without kRefusedSuffix.
 std::string device_in(std::string_view text);
 std::string disk_in(std::string_view text, std::string_view host);
+
+struct Endpoint {
+  std::string address{};  ///< without brackets; empty if the text has none for this host
+  std::optional<std::int64_t> port{};
+};
+Endpoint endpoint_in(std::string_view text, std::string_view host);
 
 /// Leaves a text as it is if it has no disk for this host.
 std::string with_disk(std::string text, std::string_view host, std::string_view disk);

@@ -66,6 +66,8 @@ void read_drbd_superblock(std::string_view block, DiskLabel& label) {
   const std::uint64_t flags = big_endian(block.substr(56, 4));
   const std::string_view device_uuid = block.substr(40, 8);
   label.has_metadata = true;
+  if (const std::uint64_t sectors = big_endian(block.substr(0, 8)); sectors != 0)
+    label.mirror_bytes = static_cast<std::int64_t>(sectors * 512);
   if (big_endian(device_uuid) != 0) label.copy = hex_digits(device_uuid);
   label.is_unused = big_endian(block.substr(8, 8)) == kJustCreated;
   label.is_half_copied = (flags & kConsistentFlag) == 0;

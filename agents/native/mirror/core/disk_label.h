@@ -25,6 +25,8 @@ struct DiskLabel {
 
   /// Also false if the disk has grown, until DRBD has moved its metadata to the new end.
   bool has_metadata = false;
+  /// The size of the DRBD device when the disk was last attached. Nothing for new metadata.
+  std::optional<std::int64_t> mirror_bytes{};
   std::string copy{};           ///< DRBD's device UUID, which differs between the copies
   bool is_unused = false;       ///< the metadata are new, and no data have been copied
   bool is_half_copied = false;  ///< so `file_system` may be left over from an earlier use

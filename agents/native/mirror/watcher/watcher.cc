@@ -19,6 +19,7 @@
 #include "agents/native/mirror/watcher/log_lines.h"
 #include "agents/native/mirror/watcher/publisher.h"
 #include "agents/native/mirror/watcher/storage_probe.h"
+#include "agents/native/mirror/watcher/tunnel_follower.h"
 #include "lib/base/log.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/daemon/process_setup.h"
@@ -82,6 +83,7 @@ class Watcher {
         counts_(mirror_, settings_.peer),
         probe_(settings_.minor.value_or(0)),
         disk_(loop, mirror_, settings_.peer),
+        tunnel_(loop, mirror_, settings_.node),
         runner_(loop),
         cib_(loop, std::string(kWatcherProgram),
              {.changed = [this](const xml::Document& cib,
@@ -182,6 +184,7 @@ class Watcher {
     Decision decision = copy_.step(
         *seen, {Seconds(settings_.stall_seconds.value_or(0)), settings_.verify_days.value_or(0)},
         request);
+    tunnel_.follow(*seen);
     disk_.follow(*seen);
     disk_.complete(decision.report);
     log_changes(mirror_, last_, decision);
@@ -254,6 +257,7 @@ class Watcher {
   CountExchange counts_;
   StorageProbe probe_;
   DiskFollower disk_;
+  TunnelFollower tunnel_;
   process::Runner runner_;
   client::CibWatcher cib_;
   daemon::Timer tick_;

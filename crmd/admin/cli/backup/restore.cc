@@ -217,7 +217,8 @@ class Restoration {
       std::erase_if(*files, [&](const services::StoredFile& file) {
         const std::string& path = file.info.path;
         const bool is_of_mirror =
-            path.starts_with("/etc/drbd.d/") && (path.ends_with(".res") || path.ends_with(".uuid"));
+            path.starts_with("/etc/drbd.d/") &&
+            (path.ends_with(".res") || path.ends_with(".uuid") || path.ends_with(".tunnel"));
         return machine.state == NewNode::State::kRunning &&
                (is_of_mirror || observer::is_certificate(path)) &&
                machine.session->read(path).value_or({});

@@ -13,6 +13,7 @@ systole_library(crmd_admin_cli_check_rules
     fence_paths.cc
     fencing_rules.cc
     fixes.cc
+    link_rules.cc
     mount_rules.cc
     operation_rules.cc
     rules.cc

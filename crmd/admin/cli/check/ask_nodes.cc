@@ -8,6 +8,8 @@
 #include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/machines/unit_containers.h"
 #include "crmd/admin/machines/watched_paths.h"
+#include "crmd/admin/mirrors/configured.h"
+#include "crmd/admin/mirrors/link.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/needed_files.h"
 #include "crmd/survey/request.h"
@@ -155,6 +157,30 @@ std::string on_one_line(const std::string& message) {
   return text;
 }
 
+void ask_about_mirror_links(const std::vector<machines::Machine*>& nodes,
+                            xml::Element configuration, Facts& facts,
+                            std::vector<std::string>& gaps) {
+  for (const mirrors::ConfiguredMirror& mirror : mirrors::find_mirrors(configuration)) {
+    std::vector<machines::Machine*> ends = nodes;
+    std::erase_if(ends, [&](const machines::Machine* node) {
+      return std::ranges::count(mirror.nodes, node->name()) == 0;
+    });
+    if (ends.size() != 2 || !facts.corosync) continue;
+    const auto plan = mirrors::survey_link({mirror.name, ends,
+                                            mirrors::links_between(ends, facts.corosync->nodes),
+                                            observer::read_cluster_facts(configuration).addresses});
+    if (!plan) {
+      gaps.push_back(base::cat("The link of the mirror ", mirror.name, ": ",
+                               on_one_line(plan.error().message), "."));
+    } else if (plan->port != 0) {
+      facts.mirror_links.push_back(
+          {mirror.name, plan->port,
+           plan->moves.empty() ? "" : base::join(plan->link.addresses, " and "),
+           plan->is_encrypted && !plan->has_working_tunnel()});
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> ask_nodes(const cli::Call& call, xml::Element configuration,
@@ -188,6 +214,7 @@ std::vector<std::string> ask_nodes(const cli::Call& call, xml::Element configura
           base::cat("The agents and files on ", on_one_line(answers.error().message), "."));
     }
   }
+  ask_about_mirror_links(nodes, configuration, facts, gaps);
   std::ranges::move(compare_nodes(nodes, configuration, facts), std::back_inserter(gaps));
   return gaps;
 }

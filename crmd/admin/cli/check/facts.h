@@ -44,6 +44,14 @@ struct ForgivenLoss {
   Milliseconds silence{};  ///< at most, because it includes the time to join again
 };
 
+/// How a mirror's link differs from the one that `systole mirror link` would give it.
+struct MirrorLink {
+  std::string mirror;
+  int port = 0;
+  std::string better_link;  ///< its addresses; empty if there is none
+  bool lacks_encryption = false;
+};
+
 /// The resource, the operation and its interval in milliseconds.
 using OperationKey = std::tuple<std::string, std::string, std::int64_t>;
 
@@ -79,6 +87,7 @@ struct Facts {
 
   /// From the nodes that could be asked, by name.
   std::map<std::string, NodeAnswers> standby;
+  std::vector<MirrorLink> mirror_links;
 
   facts::FenceRoutes fencing;                   ///< see add_fencing()
   std::vector<policy::view::Problem> problems;  ///< see add_problems()

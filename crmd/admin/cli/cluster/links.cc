@@ -88,16 +88,14 @@ base::Result<std::optional<int>> review_links(const Invocation& invocation,
   return std::optional<int>();
 }
 
-/// If a mirror does not connect over the link `to`, all return to their addresses. That does not
-/// fail the command, because a script for release 0.5 opens only Corosync's port.
+/// A failure does not fail the command, because a script for release 0.5 opens only Corosync's
+/// port.
 void try_to_move_mirrors(const Invocation& invocation, const LinkedNodes& cluster,
-                         const std::vector<std::uint32_t>& from, std::uint32_t to,
                          std::string_view advice) {
-  const auto steps = plan_mirror_move(cluster, from, to);
-  const auto moved = steps ? invocation.runner.run(*steps) : steps.error();
-  if (moved) return;
-  invocation.call.warn(base::cat("the mirrors have not moved to link ", to, ": ",
-                                 moved.error().message, "\n", advice));
+  if (const auto moved = move_mirrors(cluster, invocation.runner); !moved) {
+    invocation.call.warn(
+        base::cat("the mirrors have not moved: ", moved.error().message, "\n", advice));
+  }
 }
 
 base::Result<int> add_link(const Invocation& invocation, machines::RunningCluster& cluster,
@@ -125,20 +123,19 @@ base::Result<int> add_link(const Invocation& invocation, machines::RunningCluste
   const auto works = await_link(all, *link);
   if (!works) return works.error();
   invocation.runner.say(base::cat("Link ", *link, " connects all nodes."));
-  LinkedNodes linked{members, all};
-  for (std::size_t i = 0; i < members.size(); ++i) linked.nodes[i].links[*link] = (*addresses)[i];
-  const std::vector<std::uint32_t> shared = links_with_clients(linked, service_addresses);
-  if (std::ranges::count(shared, *link) == 0) {
-    try_to_move_mirrors(
-        invocation, linked, shared, *link,
-        "Then run this command again. Until then, a service on a mirror does not fail over "
-        "when its node loses the clients' network.");
-  }
+  LinkedNodes linked{members, all, service_addresses};
+  for (std::size_t i = 0; i < members.size(); ++i)
+    linked.nodes[i].links = {{*link, (*addresses)[i]}};
+  try_to_move_mirrors(
+      invocation, linked,
+      "Then run this command again. Until then, a service on a mirror does not fail over "
+      "when its node loses the clients' network.");
   return invocation.runner.finish();
 }
 
 base::Result<int> remove_link(const Invocation& invocation, machines::RunningCluster& cluster,
-                              const std::vector<machines::Machine*>& all) {
+                              const std::vector<machines::Machine*>& all,
+                              const std::vector<std::string>& service_addresses) {
   const auto link =
       base::parse_integer<std::uint32_t>(invocation.words.size() == 2 ? invocation.words[1] : "");
   if (!link || *link >= kLinkNumbers) {
@@ -150,11 +147,8 @@ base::Result<int> remove_link(const Invocation& invocation, machines::RunningClu
   if (remaining.empty())
     return {base::Errc::kUnsafe, "the cluster needs this link, because it has no other"};
   std::vector<std::string> objections;
-  const LinkedNodes linked{cluster.settings().nodes, all};
-  const auto working = std::find_if(remaining.rbegin(), remaining.rend(), [&](const auto& each) {
-    return expect_connected(all, each.first).ok();
-  });
-  if (working == remaining.rend()) {
+  std::erase_if(remaining, [&](const auto& each) { return !expect_connected(all, each.first); });
+  if (remaining.empty()) {
     objections.emplace_back("no other link connects all nodes, so the cluster would split");
   }
   machines::ConfSection conf = cluster.conf();
@@ -163,8 +157,15 @@ base::Result<int> remove_link(const Invocation& invocation, machines::RunningClu
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
   // The mirrors go first, because a repeated command finds the link's addresses only in the file.
-  if (working != remaining.rend()) {
-    try_to_move_mirrors(invocation, linked, {*link}, working->first,
+  if (!remaining.empty()) {
+    LinkedNodes linked{cluster.settings().nodes, all, service_addresses, cluster.settings().nodes};
+    for (corosync_conf::Node& node : linked.nodes)
+      std::erase_if(node.links, [&](const auto& each) { return !remaining.contains(each.first); });
+    for (corosync_conf::Node& node : linked.with_ending_link)
+      std::erase_if(node.links, [&](const auto& each) { return each.first != *link; });
+    // An earlier run may have removed the link.
+    std::erase_if(linked.with_ending_link, [](const auto& node) { return node.links.empty(); });
+    try_to_move_mirrors(invocation, linked,
                         "Keep the network of the removed link, which they still use. To move them, "
                         "add the link again and remove it.");
   }
@@ -188,10 +189,10 @@ base::Result<int> link(const Invocation& invocation) {
   const auto seen = cluster ? cluster->require_online() : cluster.error();
   const auto all = seen ? cluster->sessions() : seen.error();
   if (!all) return all.error();
-  if (action == "remove") return remove_link(invocation, *cluster, *all);
   const xml::Element configuration = seen->cib.document.root().first_child("configuration");
-  return add_link(invocation, *cluster, *all,
-                  observer::read_cluster_facts(configuration).addresses);
+  const std::vector<std::string> addresses = observer::read_cluster_facts(configuration).addresses;
+  return action == "add" ? add_link(invocation, *cluster, *all, addresses)
+                         : remove_link(invocation, *cluster, *all, addresses);
 }
 
 }  // namespace systole::crmd::cluster_command

@@ -1,29 +1,23 @@
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
-#include "crmd/admin/machines/step.h"
+#include "crmd/admin/machines/runner.h"
 #include "lib/corosync_conf/settings.h"
 
-/// Which of Corosync's links the mirrors use. With a second link, a mirror must not share the
-/// clients' network: a pulled cable would leave the only current copy on the node that the clients
-/// cannot reach, and Corosync would see no reason to fence that node.
+/// The mirrors follow a change of Corosync's links.
 namespace systole::crmd::cluster_command {
 
 struct LinkedNodes {
-  std::vector<corosync_conf::Node> nodes;  ///< with all links concerned
+  std::vector<corosync_conf::Node> nodes;  ///< with the links that the mirrors may use
   std::vector<machines::Machine*> all;
+  std::vector<std::string> service_addresses;
+  std::vector<corosync_conf::Node> with_ending_link{};  ///< with only that link, if one ends
 };
 
-/// Moves the mirrors that use the links `from` to the link `to`.
-base::Result<machines::Steps> plan_mirror_move(const LinkedNodes& cluster,
-                                               const std::vector<std::uint32_t>& from,
-                                               std::uint32_t to);
-
-/// The links in whose network a node would have one of the services' `addresses`.
-std::vector<std::uint32_t> links_with_clients(const LinkedNodes& cluster,
-                                              const std::vector<std::string>& addresses);
+/// Moves each mirror that has a better link than its own, or whose link ends. A mirror that does
+/// not connect there returns to its addresses. The error is that of the last such mirror.
+base::Result<void> move_mirrors(const LinkedNodes& cluster, machines::Runner& runner);
 
 }  // namespace systole::crmd::cluster_command

@@ -1,7 +1,10 @@
 systole_library(crmd_admin_cli_mirror
   SOURCES
     convert.cc
+    deletion.cc
     grow.cc
+    link.cc
+    owner_ids.cc
     mirror.cc
     repair.cc
     showing.cc

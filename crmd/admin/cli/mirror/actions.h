@@ -25,6 +25,8 @@ base::Result<int> show_status(cli::Call& call, const std::string& name);
 
 base::Result<int> replace_copy(const Invocation& invocation);
 base::Result<int> discard_changes(const Invocation& invocation);
+base::Result<int> delete_mirror(const Invocation& invocation);
+base::Result<int> choose_link(const Invocation& invocation);
 base::Result<int> grow(const Invocation& invocation);
 base::Result<int> verify(const Invocation& invocation);
 base::Result<int> convert(const Invocation& invocation);

@@ -43,7 +43,8 @@ constexpr std::string_view kMirrorGrowHelp =
 constexpr std::string_view kMirrorReplaceHelp =
     "Use it after you have changed a disk, or rebuilt a node and run 'systole cluster add'.\n"
     "Give DISK unless the disk itself is the same. The command never erases a disk. The\n"
-    "service runs while the copy catches up.\n"
+    "service runs while the copy catches up. The owners of the files get the ids that they\n"
+    "have on the other node.\n"
     "\n"
     "If DISK already holds a copy of this mirror, the node takes it back. That also works\n"
     "while the other node is down or has no disk.\n"
@@ -60,6 +61,23 @@ constexpr std::string_view kMirrorDiscardHelp =
     "Example:\n"
     "  Keep the data of node1, and overwrite that of node2:\n"
     "    systole mirror discard db node2";
+
+constexpr std::string_view kMirrorLinkHelp =
+    "Moves the mirror to a link of Corosync that the clients do not use. If there is none,\n"
+    "it encrypts the mirror with WireGuard. The service runs meanwhile. After an\n"
+    "interruption, run the command again.\n"
+    "\n"
+    "Example:\n"
+    "  Encrypt a mirror of an earlier release:\n"
+    "    systole mirror link db";
+
+constexpr std::string_view kMirrorDeleteHelp =
+    "Remove the service first. The command lists the files on each disk, and then makes the\n"
+    "disks blank. It does not overwrite the data, so they can still be read from the disks.\n"
+    "\n"
+    "Example:\n"
+    "  See what is on the disks:\n"
+    "    systole mirror delete db --dry-run";
 
 constexpr std::string_view kMirrorConvertHelp =
     "Restarts the service once, and copies no data.\n"
@@ -86,6 +104,10 @@ std::vector<cli::CommandAction> mirror_actions() {
        kMirrorReplaceHelp},
       {"discard", "drop the data that only one node's copy has", "SERVICE NODE", options,
        kMirrorDiscardHelp},
+      {"link", "move the mirror to the best link, or encrypt it", "SERVICE", options,
+       kMirrorLinkHelp},
+      {"delete", "delete an unused mirror, and free its disks", "MIRROR", options,
+       kMirrorDeleteHelp},
       {"convert", "give a mirror of release 0.4 the present agent", "SERVICE", options,
        kMirrorConvertHelp},
   };
@@ -104,6 +126,8 @@ constexpr std::array kActionRows = {
     ActionRow{"grow", grow},
     ActionRow{"replace", replace_copy, "SERVICE NODE [DISK]", 3, 4},
     ActionRow{"discard", discard_changes, "SERVICE NODE", 3, 3},
+    ActionRow{"link", choose_link},
+    ActionRow{"delete", delete_mirror, "MIRROR"},
     ActionRow{"convert", convert},
 };
 
@@ -138,7 +162,7 @@ base::Result<int> run_mirror(cli::Call& call) {
   const auto* row = std::ranges::find(kActionRows, action, &ActionRow::name);
   if (row == kActionRows.end()) {
     return {base::Errc::kUsage,
-            "name an action: status, verify, grow, replace, discard or convert"};
+            "name an action: status, verify, grow, replace, discard, link, delete or convert"};
   }
   machines::Runner runner(call);
   const auto code = change_machines(call, *row, runner);
@@ -149,7 +173,7 @@ base::Result<int> run_mirror(cli::Call& call) {
 
 cli::Command command() {
   return {.name = "mirror",
-          .summary = "show, verify, grow or repair the mirror of a service",
+          .summary = "show, grow, repair or delete the mirror of a service",
           .usage = "ACTION [SERVICE [NODE [DISK]]]",
           .max_arguments = 4,
           .options = change::with_verb_options({machines::kSshUser}),

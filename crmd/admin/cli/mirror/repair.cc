@@ -4,12 +4,13 @@
 #include "crmd/admin/change/editing.h"
 #include "crmd/admin/change/temporary.h"
 #include "crmd/admin/cli/mirror/actions.h"
+#include "crmd/admin/cli/mirror/owner_ids.h"
 #include "crmd/admin/machines/retry.h"
 #include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/mirrors/configured.h"
-#include "crmd/admin/mirrors/directory.h"
 #include "crmd/admin/mirrors/disk.h"
 #include "crmd/admin/mirrors/drbd.h"
+#include "crmd/admin/mirrors/link.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 
@@ -79,6 +80,7 @@ class Repair {
     disk_ = *std::move(disk);
     const base::Result<mirrors::Disk> source = inspect_source();
     has_source_ = source.ok();
+    if (source) source_disk_ = *source;
     way_ = choose_way(usual && usual->facts.is_proven && usual->kernel_name == disk_.kernel_name,
                       source);
     if (way_ == Way::kAttach) return {};
@@ -95,22 +97,14 @@ class Repair {
     base::Result<void> fits = require_expendable(disk_);
     if (fits) fits = mirrors::require_sectors(disk_, *source);
     if (!fits || disk_.size >= source->size) return fits;
-    const std::string bytes = keeper_
-                                  ->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE",
-                                          mirrors::device_in(text_)}})
-                                  .value_or("");
-    const auto size = base::parse_integer<std::uint64_t>(base::trim(bytes));
-    return mirrors::require_room(disk_, size.value_or(source->size));
+    const std::uint64_t running_size = keeper_state_.size_kib << 10U;
+    return mirrors::require_room(disk_, running_size != 0 ? running_size : source->mirror_size());
   }
 
-  /// A new installation can give the service's user another id. Only the top of the tree is read,
-  /// because a walk through millions of files would slow the running service down.
-  base::Result<void> compare_owners() const {
-    if (keeper_ == nullptr) return {};
-    constexpr int kLevels = 2;
-    const auto mount = mirrors::find_mount(*keeper_, mirrors::device_in(text_));
-    if (!mount) return {};
-    return mirrors::require_same_ids(*keeper_, target_, {mount->directory}, kLevels);
+  /// The ids of a node that serves are the right ones.
+  void plan_ids(cli::Call& call, change::Plan& plan) const {
+    if (!has_source_ || state_.role == "Primary") return;
+    plan_owner_ids({keeper_, mirrors::device_in(text_), source_disk_}, target_, call, plan);
   }
 
   std::string replacement_text() const {
@@ -318,6 +312,9 @@ class Repair {
   }
 
   base::Result<void> connect_disks() {
+    const auto copied =
+        keeper_ == nullptr ? base::Result<void>() : mirrors::copy_tunnel(*keeper_, target_, name_);
+    if (!copied) return copied.error();
     // The agents connect the copies when both have a disk.
     if (!has_source_)
       return state_.role.empty() ? base::Result<void>() : mirrors::bring_up(target_, name_);
@@ -342,6 +339,7 @@ class Repair {
   mirrors::DrbdState state_;
   mirrors::DrbdState keeper_state_;
   mirrors::Disk disk_;
+  mirrors::Disk source_disk_;
   Way way_ = Way::kNew;
   bool has_source_ = false;
 };
@@ -362,8 +360,9 @@ bool has_fail_count(xml::Element cib, const std::string& clone, const std::strin
   });
 }
 
-base::Result<int> run_replace(change::Application& application, Repair& repair,
+base::Result<int> run_replace(const Invocation& invocation, Repair& repair,
                               const std::string& clone, const std::string& disk) {
+  change::Application& application = invocation.application;
   if (auto checked = repair.check_replacement(disk); !checked) return checked.error();
   auto plan = application.plan({});
   if (!plan) return plan.error();
@@ -371,6 +370,7 @@ base::Result<int> run_replace(change::Application& application, Repair& repair,
       !repair.is_replaced() || has_fail_count(plan->cib.root(), clone, repair.target());
   if (plan->has_work) plan->warnings.push_back(repair.replacement_text());
   repair.add_objections(plan->objections);
+  repair.plan_ids(invocation.call, *plan);
   plan->steps[change::Phase::kPreparation].emplace_back().run = [&] {
     base::Result<void> done = repair.replace();
     if (done) done = repair.forget_failures(clone);
@@ -440,17 +440,8 @@ bool reports_split_brain(const Invocation& invocation) {
 base::Result<int> replace_copy(const Invocation& invocation) {
   auto repair = survey_repair(invocation);
   if (!repair) return repair.error();
-  auto code = run_replace(invocation.application, *repair, clone_of(invocation),
-                          invocation.words.size() > 1 ? invocation.words[1] : "");
-  if (!code || *code != 0) return code;
-  // The second copy comes first, and reading a mirror whose writes wait can block.
-  if (const auto owners = repair->compare_owners(); !owners) {
-    const bool differ = owners.error().code == base::Errc::kUnsafe;
-    invocation.call.warn(
-        base::cat("warning: a failover to ", repair->target(), " may fail, because ",
-                  differ ? "" : "the user ids could not be compared: ", owners.error().message));
-  }
-  return code;
+  return run_replace(invocation, *repair, clone_of(invocation),
+                     invocation.words.size() > 1 ? invocation.words[1] : "");
 }
 
 base::Result<int> discard_changes(const Invocation& invocation) {

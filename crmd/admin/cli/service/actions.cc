@@ -5,6 +5,7 @@
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/service_change.h"
 #include "crmd/admin/services/stopping.h"
+#include "crmd/admin/services/unused_mount_points.h"
 #include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 
@@ -33,9 +34,10 @@ void describe_removal(const services::Service& present, const std::string& name,
                               ? base::cat("There is no resource ", name, ".")
                               : base::cat(name, " is then deleted, with its constraints."));
   if (const services::Member* mirror = present.first(model::AgentRole::kMirror)) {
-    plan.warnings.push_back(base::cat(
-        "The mirror keeps its data. The same 'service add' brings them back",
-        mirror->identity() == name ? "" : ", with the old name " + mirror->identity(), "."));
+    plan.warnings.push_back(
+        base::cat("The mirror keeps its data. The same 'service add' brings them back",
+                  mirror->identity() == name ? "" : ", with the old name " + mirror->identity(),
+                  ". 'systole mirror delete ", mirror->identity(), "' frees its disks."));
   }
   if (const auto emptied = services::mirrored_directories(present); !emptied.empty()) {
     plan.warnings.push_back(base::cat(base::join(emptied, " and "),
@@ -110,6 +112,7 @@ base::Result<int> remove_service(cli::Call& call, change::Application& applicati
   if (done && !*done && (stops_first || application.is_declined())) return application.finish();
   if (done && stops_first) done = application.commit(erase, false);
   if (!done) return done.error();
+  services::release_unused_mount_points(application.source(), before, nodes);
   services::remove_unused_conditions(application.source(), before, nodes);
   return application.finish();
 }

@@ -4,6 +4,8 @@
 
 #include "agents/native/health/target.h"
 #include "crmd/admin/machines/network.h"
+#include "crmd/admin/mirrors/link_choice.h"
+#include "crmd/admin/services/client_addresses.h"
 #include "crmd/admin/services/kind.h"
 #include "lib/base/fnv.h"
 #include "lib/base/strings.h"
@@ -32,22 +34,13 @@ std::optional<std::pair<std::string, std::uint16_t>> parse_endpoint(std::string_
   return {{*address, *port}};
 }
 
-base::Result<std::string> director_interface(machines::Machine& node,
-                                             const corosync_conf::Node& entry) {
+base::Result<void> require_ipvs(machines::Machine& node) {
   const auto module =
       node.attempt({{"sh", "-c", "[ -e /proc/net/ip_vs ] || modprobe --dry-run ip_vs"}});
   if (!module) return module.error();
-  if (module->code != 0) {
-    return {base::Errc::kNoSuchFile,
-            base::cat("the kernel of ", node.name(), " has no module ip_vs")};
-  }
-  const std::vector<std::string> own =
-      machines::resolve(entry.links.empty() ? entry.name : entry.links.rbegin()->second);
-  if (own.empty()) return std::string();
-  const auto shown = node.run({{"ip", "-oneline", "address", "show", "to", own.front()}});
-  if (!shown) return shown.error();
-  const std::vector<std::string_view> words = base::split(*shown, " ");
-  return std::string(words.size() > 1 ? words[1] : "");
+  if (module->code == 0) return {};
+  return {base::Errc::kNoSuchFile,
+          base::cat("the kernel of ", node.name(), " has no module ip_vs")};
 }
 
 struct VirtualServices {
@@ -148,15 +141,26 @@ base::Result<void> check_servers_are_no_nodes(const corosync_conf::Settings& clu
 }
 
 /// Checks that the nodes can be directors, and chooses how they copy their connections.
-base::Result<void> choose_sync_interface(machines::RunningCluster& cluster, Member& director) {
-  std::set<std::string> interfaces;
+base::Result<void> choose_sync_interface(machines::RunningCluster& cluster, const Service& service,
+                                         Member& director) {
+  std::vector<machines::Machine*> nodes;
   for (const corosync_conf::Node& node : cluster.settings().nodes) {
     // A node that cannot be reached becomes an objection later.
     const auto session = cluster.session(node.name);
     if (!session) continue;
-    const auto name = director_interface(**session, node);
-    if (!name) return name.error();
-    interfaces.insert(*name);
+    if (auto usable = require_ipvs(**session); !usable) return usable;
+    nodes.push_back(*session);
+  }
+  const auto links = mirrors::links_between(nodes, cluster.settings().nodes);
+  if (links.empty()) return {};
+  const auto networks = mirrors::read_networks(nodes);
+  if (!networks) return networks.error();
+  const mirrors::ChosenLink link =
+      mirrors::choose_link(links, *networks, service_addresses(cluster, service));
+  std::set<std::string> interfaces;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const mirrors::NodeNetworks::Address* own = (*networks)[i].find(link.addresses[i]);
+    interfaces.insert(own == nullptr ? "" : own->interface);
   }
   if (interfaces.size() != 1 || interfaces.contains("")) return {};
   director.parameters["sync_interface"] = *interfaces.begin();
@@ -263,7 +267,7 @@ class BalancerKind final : public Kind {
       done = cluster ? check_servers_are_no_nodes((*cluster)->settings(),
                                                   member.parameter("real_servers"))
                      : cluster.error();
-      if (done && member.is_new) done = choose_sync_interface(**cluster, member);
+      if (done && member.is_new) done = choose_sync_interface(**cluster, completion.after, member);
     }
     if (!member.parameters.contains("sync_interface")) {
       completion.work.warnings.insert(

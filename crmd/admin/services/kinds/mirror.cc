@@ -6,6 +6,7 @@
 #include "crmd/admin/mirrors/drbd.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "crmd/admin/mirrors/setup.h"
+#include "crmd/admin/services/client_addresses.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/mirror_directories.h"
 #include "lib/base/strings.h"
@@ -82,6 +83,7 @@ base::Result<mirrors::MirrorSetup> survey_wanted_mirror(const Completion& comple
   auto request = request_of(completion, member);
   const auto cluster = request ? completion.nodes.cluster() : request.error();
   if (!cluster) return cluster.error();
+  if (member.is_new) request->service_addresses = service_addresses(**cluster, completion.after);
   return mirrors::survey_mirror(**cluster, *std::move(request), !member.is_new);
 }
 
@@ -160,6 +162,8 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
   }
   std::ranges::copy(mirrors::announce_mirror(*setup), std::back_inserter(work.announcements));
   work.must_be_stopped.insert(completion.after.name);
+  machines::append(work.steps[Phase::kPreparation], mirrors::encryption_steps(setup->link));
+  machines::append(work.steps[Phase::kAfterCommit], mirrors::tunnel_removal_steps(setup->link));
   machines::append(
       work.steps[Phase::kDataMove],
       mirrors::mirror_steps(*setup, member.id, (*completion.nodes.cluster())->connector()));

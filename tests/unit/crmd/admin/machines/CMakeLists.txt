@@ -9,6 +9,7 @@ systole_test(crmd_admin_machines_test
     fake_storage.cc
     fake_witness.cc
     fault_fixture.cc
+    mirror_link_test.cc
     service_commands_test.cc
     ssh_routes_test.cc
     witness_commands_test.cc

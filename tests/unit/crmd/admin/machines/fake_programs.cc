@@ -161,6 +161,11 @@ JobResult fake_sh(const Process& process) {
   };
   if (mentions("rm \"$0\""))
     return fake_rm({process.world, process.host, {"rm", process.argv.at(3)}});
+  if (mentions("exec \"$@\"")) {
+    fake_rm({process.world, process.host, {"rm", process.argv.at(3)}});
+    return run_program(
+        {process.world, process.host, {process.argv.begin() + 4, process.argv.end()}});
+  }
   if (mentions("umount")) return run_program({process.world, process.host, {"umount"}});
   if (mentions("passwd %U")) return printed(process.host.recall("owners"));
   if (mentions("promote_secondaries")) return printed();

@@ -65,7 +65,13 @@ class FakeMachine final : public machines::Machine {
       answer = {cat(std::chrono::system_clock::now().time_since_epoch() / base::Milliseconds(1))};
     if (verb == "listen" && !host_.addresses.contains(request[1]))
       return {Errc::kNotFound, "no interface has the address " + request[1]};
-    if (verb == "received") {
+    const auto is_closed = [&](const auto& each) {
+      return each.second.addresses.contains(request[2]) &&
+             each.second.memory.contains("closed ports");
+    };
+    if (verb == "connect" && std::ranges::any_of(site_.world().hosts, is_closed))
+      return {Errc::kIo, "Connection timed out"};
+    if (verb == "received" && !host_.memory.contains("closed ports")) {
       for (const auto& [other, host] : site_.world().hosts)
         answer.insert(answer.end(), host.addresses.begin(), host.addresses.end());
     }

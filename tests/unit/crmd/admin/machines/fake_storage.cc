@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <algorithm>
 #include "agents/native/mirror/control/disk_facts.h"
+#include "agents/native/mirror/control/tunnel_file.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 #include "tests/unit/crmd/admin/machines/fake_world.h"
@@ -61,6 +62,7 @@ JobResult fake_drbdadm(const Process& process) {
 
 JobResult fake_drbdsetup(const Process& process) {
   Host& host = process.host;
+  if (process.has("show")) return printed(host.recall("resource"));
   if (!process.has("events2") || !host.memory.contains("role")) return printed();
   for (const char* key : {"next link", "lasting link"}) {
     const std::string link = host.recall(key);
@@ -74,7 +76,6 @@ JobResult fake_drbdsetup(const Process& process) {
 }
 
 JobResult fake_lsblk(const Process& process) {
-  if (process.has("SIZE")) return printed(cat(mebibytes(process.host, "mirror size") << 20U));
   return printed(cat("sdb ", mebibytes(process.host, "disk size") << 20U, " 0 ",
                      process.host.memory.contains("large sectors") ? 4096 : 512, "\n"));
 }
@@ -87,10 +88,39 @@ JobResult fake_wipefs(const Process& process) {
                      process.host.recall("file system")));
 }
 
+JobResult fake_tunnel(const Process& process) {
+  if (process.has("await")) return exited(peer_of(process).memory.contains("tunnel") ? 0 : 1);
+  const std::string text = process.host.text(mirror::tunnel_path(process.argv.back()));
+  process.host.memory.erase("tunnel");
+  if (!text.empty()) process.host.memory["tunnel"] = text;
+  return printed();
+}
+
+JobResult fake_wg(const Process& process) {
+  const char letter = process.has("genkey") ? 'S' : 'P';
+  return printed(cat(std::string(42, letter), process.host.addresses.begin()->back(), "=\n"));
+}
+
+/// The scripts that look into a mirror.
+JobResult fake_unshare(const Process& process) {
+  const std::string& script = process.argv.at(4);
+  if (script.find("passwd %U") != std::string::npos) return printed(process.host.recall("owners"));
+  return printed(script.find("--output=used") != std::string::npos
+                     ? "4096\npage\n"
+                     : process.host.recall("folders"));
+}
+
+JobResult fake_set_id(const Process& process) {
+  if (process.host.memory.contains("busy account")) return exited(3);
+  process.host.memory["passwd"] = cat(process.argv.at(3), ":x:", process.argv.at(4), ":8");
+  return printed();
+}
+
 /// Unless a test sets the facts, they follow from what has been written to the disk.
 JobResult fake_mirror_agent(const Process& process) {
   const Host& host = process.host;
   if (process.has("drbdadm")) return fake_drbdadm(process);
+  if (process.has("tunnel")) return fake_tunnel(process);
   if (!process.has("show")) return printed();
   if (host.memory.contains("disk facts")) return printed(host.recall("disk facts"));
   mirror::DiskFacts facts;
@@ -157,27 +187,27 @@ JobResult fake_sbd(const Process& process) {
 }  // namespace
 
 Programs storage_programs() {
-  return {
-      {"drbdadm", fake_drbdadm},
-      {"drbdsetup", fake_drbdsetup},
-      {"lsblk", fake_lsblk},
-      {"wipefs", fake_wipefs},
-      {"resize2fs", fake_resize2fs},
-      {"mkfs.ext4", fake_mkfs},
-      {"dumpe2fs", fake_dumpe2fs},
-      {"mount", fake_mount},
-      {"umount", fake_mount},
-      {"systemd-run", fake_systemd_run},
-      {"findmnt", fake_findmnt},
-      {"sbd", fake_sbd},
-      {"mirror", fake_mirror_agent},
-      {"env",
-       [](const Process& process) {
-         return run_program(
-             {process.world, process.host, {process.argv.begin() + 2, process.argv.end()}});
-       }},
-      // It lists the further directories on a mirror that is taken back.
-      {"unshare", [](const Process& process) { return printed(process.host.recall("folders")); }}};
+  return {{"drbdadm", fake_drbdadm},
+          {"drbdsetup", fake_drbdsetup},
+          {"lsblk", fake_lsblk},
+          {"wipefs", fake_wipefs},
+          {"resize2fs", fake_resize2fs},
+          {"mkfs.ext4", fake_mkfs},
+          {"dumpe2fs", fake_dumpe2fs},
+          {"mount", fake_mount},
+          {"umount", fake_mount},
+          {"systemd-run", fake_systemd_run},
+          {"findmnt", fake_findmnt},
+          {"sbd", fake_sbd},
+          {"mirror", fake_mirror_agent},
+          {"env",
+           [](const Process& process) {
+             return run_program(
+                 {process.world, process.host, {process.argv.begin() + 2, process.argv.end()}});
+           }},
+          {"wg", fake_wg},
+          {"set-id", fake_set_id},
+          {"unshare", fake_unshare}};
 }
 
 }  // namespace systole::crmd::fake

@@ -48,6 +48,13 @@ machines::JobResult fake_install(const Process& process) {
 }
 
 machines::JobResult fake_route(const Process& process) {
+  if (process.has("default")) return printed(process.host.recall("default route"));
+  if (process.argv.back() == "show") {
+    std::string lines;
+    for (const std::string& each : process.host.addresses)
+      lines += base::cat("2: net", each.substr(0, each.find('.')), " inet ", each, "/24\n");
+    return printed(lines);
+  }
   const std::string& address = process.argv.back();
   const bool is_own =
       address.starts_with("127.") || std::ranges::count(process.host.addresses, address) > 0;

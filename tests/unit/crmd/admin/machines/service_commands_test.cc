@@ -324,22 +324,25 @@ TEST_F(ServiceCommands, AUnitThatTheClusterNeedsIsRefused) {
   }
 }
 
-TEST_F(ServiceCommands, MirrorReplaceWarnsOfOtherUserIds) {
+TEST_F(ServiceCommands, MirrorReplaceSetsTheOwnersIds_OrRefuses) {
   given(cat(kAddMirror, kConsent));
-  for (const char* key : {"role", "resource", "mirror size", "file system"})
-    host("node2").memory.erase(key);
+  Facts& rebuilt = host("node2").memory;
+  for (const char* key : {"role", "resource", "mirror size", "file system"}) rebuilt.erase(key);
   host("node1").memory["role"] = "Primary";
   host("node1").memory["owners"] = "passwd 105 cyrus\n";
-  host("node2").memory["passwd"] = "cyrus:x:150:8";
   const std::string line = cat("mirror replace web node2 /dev/sdc", kConsent);
-  // The second run has nothing to copy, like the first on a reinstalled node that kept its disk.
-  for (int run = 0; run < 2; ++run)
-    EXPECT_TRUE(given(line).says("cyrus has the id 105 on node1, but the id 150 on node2"));
-  host("node1").memory["owners"] += "group 105 mail\n";
-  const Outcome both = given(line);
-  EXPECT_TRUE(both.says("--restart-units user cyrus 105") &&
-              both.says("--restart-units group mail 105"));
-  host("node2").memory["passwd"] = "cyrus:x:105:8";
+  const Outcome missing = run(line);
+  EXPECT_TRUE(missing.says("--restart-units user cyrus 105")) << missing.err;
+  EXPECT_EQ(missing.changes, Words());
+  rebuilt.insert({{"passwd", "cyrus:x:150:8"}, {"busy account", "yes"}});
+  const Outcome busy = run(line);
+  EXPECT_NE(busy.code, 0);
+  EXPECT_EQ(busy.changes, Words());
+  EXPECT_TRUE(given(line + " --force").says("a failover to node2 may fail"));
+  // This run has nothing to copy, like the first on a reinstalled node that kept its disk.
+  rebuilt.erase("busy account");
+  EXPECT_TRUE(given(line).says("cyrus has the id 105 on node1, but the id 150 on node2"));
+  EXPECT_EQ(rebuilt["passwd"], "cyrus:x:105:8");
   EXPECT_FALSE(given(line).says("cyrus"));
 }
 
