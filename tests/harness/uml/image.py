@@ -47,6 +47,8 @@ YEAR_PACKAGES = (*MIRROR_PACKAGES, "postgresql", "cyrus-imapd", "sasl2-bin", "li
 KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES,
          "lab-mirror": (*MIRROR_PACKAGES, "etcd-server", "xfsprogs"), "lab-engines": ENGINE_PACKAGES, "lab-year": YEAR_PACKAGES,
          "lab-applications": APPLICATION_PACKAGES}
+# The kinds that add a few packages to another kind, which is much quicker than installing all of them again.
+EXTENDED_KINDS = {"lab-speed": ("lab-services", ("fio",))}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g",
              "libyaml-cpp0.7")
@@ -75,7 +77,7 @@ def install(packages, work, kind="lab", name="ours"):
         debian = debian_layers(work, kind)
         roots.made(work, f"{kind}-{name}", debian, [package.read_bytes() for package in packages],
                    lambda root: install_ours(root, packages, disk))
-    return Image(disk, debian[0] / "usr/bin/linux.uml")
+    return Image(disk, kernel_in(debian))
 
 
 def base(work, kind="lab"):
@@ -84,7 +86,11 @@ def base(work, kind="lab"):
     with locked(work):
         debian = debian_layers(work, kind)
         roots.made(work, f"{kind}-base", debian, [], lambda root: write_disk(root, disk))
-    return Image(disk, debian[0] / "usr/bin/linux.uml")
+    return Image(disk, kernel_in(debian))
+
+
+def kernel_in(layers):
+    return next(kernel for layer in layers if (kernel := layer / "usr/bin/linux.uml").exists())
 
 
 def of_this_run(kind="lab"):
@@ -105,6 +111,10 @@ def locked(work):
 
 
 def debian_layers(work, kind):
+    if kind in EXTENDED_KINDS:
+        lower, more = EXTENDED_KINDS[kind]
+        return roots.made(work, f"{kind}-debian", debian_layers(work, lower), [" ".join(more).encode()],
+                          lambda root: add_packages(root, more))
     wanted = sorted({*KINDS[kind], *LIBRARIES, *roots.DEBIANS})
     scripts = [FENCE_AGENT, WG_QUICK] if "wireguard-go" in wanted else [FENCE_AGENT]
     return roots.made(work, f"{kind}-debian", [roots.make_base(work)],
@@ -112,12 +122,16 @@ def debian_layers(work, kind):
                       lambda root: install_debian(root, wanted))
 
 
-def install_debian(root, packages):
+def add_packages(root, packages):
     roots.copy_apt_settings(root.path)
     root.run("apt-get update -q")
     # The scripts of a package must not change the settings of the host's kernel.
     roots.run("mount", "-o", "remount,bind,ro", root.file("/proc"))
     root.install(*packages)
+
+
+def install_debian(root, packages):
+    add_packages(root, packages)
     shutil.copy(FENCE_AGENT, root.file("/usr/sbin"))
     if "wireguard-go" in packages:
         root.run("dpkg-divert --rename --divert /usr/lib/wg-quick /usr/bin/wg-quick")
