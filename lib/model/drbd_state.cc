@@ -45,15 +45,30 @@ DrbdState read_heading(std::string_view line) {
   return state;
 }
 
+/// Zero for anything but a number of a plausible size. Commas may separate the thousands.
+std::int64_t amount_in(std::string_view text) {
+  std::string digits(text);
+  std::erase(digits, ',');
+  const std::int64_t amount = base::parse_integer<std::int64_t>(digits).value_or(0);
+  return amount > 0 && amount < std::int64_t{1} << 42 ? amount : 0;
+}
+
 void read_counters(std::string_view line, DrbdState& state) {
   if (const auto kib = base::parse_integer<std::int64_t>(field_of(line, "oos:"))) {
     state.out_of_sync_kib = *kib;
+    state.link_kib = amount_in(field_of(line, "ns:")) + amount_in(field_of(line, "nr:"));
   }
+  // "finish: 0:01:46 speed: 116,176 (116,176) K/sec"
+  if (const auto words = base::split(line, " \t"); words.size() > 3 && words[2] == "speed:")
+    state.rate_kib = amount_in(words[3]);
   // "[=>....] sync'ed: 12.5% (280/320)K", or "verified:".
   if (!base::trim(line).starts_with('[')) return;
   const std::string_view rest = line.substr(line.find(':') + 1);
   state.percent =
       base::parse_integer<std::int64_t>(base::trim(rest.substr(0, rest.find('.')))).value_or(0);
+  const std::string_view amounts = field_of(rest, "(");
+  state.left_kib =
+      amount_in(amounts.substr(0, amounts.find('/'))) * (amounts.ends_with('M') ? 1024 : 1);
 }
 
 }  // namespace

@@ -34,9 +34,16 @@ struct DrbdState {
   DiskState peer_disk = DiskState::kUnknown;
   bool is_suspended = false;
   std::int64_t out_of_sync_kib = 0;
-  std::int64_t percent = 0;  ///< of a resync or a verify
+  std::int64_t link_kib = 0;  ///< data sent and received; this counter wraps
+
+  /// These describe a resync or a verify. A verify that begins in the middle has 0 percent there.
+  std::int64_t percent = 0;
+  std::int64_t left_kib = 0;
+  std::int64_t rate_kib = 0;  ///< in each of the last 20 seconds or so
+  std::int64_t size_kib = 0;  ///< of the device; not in /proc/drbd, and needed only for a verify
 
   bool is_linked() const { return link >= Link::kEstablished; }
+  bool has_long_work() const { return link > Link::kEstablished; }
   bool is_up_to_date() const { return disk == DiskState::kUpToDate; }
   bool is_in_sync() const { return is_up_to_date() && peer_disk == DiskState::kUpToDate; }
   /// DRBD has recorded on the disk that the peer's copy is out of date. It then writes alone

@@ -74,6 +74,11 @@ struct MirrorReport {
   std::optional<std::int64_t> verify_percent{};  ///< set while a verify runs, which is no problem
   std::optional<std::int64_t> verified_at{};     ///< the end of the last one, in Unix time
 
+  /// Of the resync that this copy gets, or of a verify. They are updated only every few seconds.
+  std::optional<std::int64_t> rate_kib{};  ///< for each second
+  std::optional<std::int64_t> seconds_left{};
+  bool can_trim = false;  ///< the disk empties discarded blocks, which is no problem
+
   /// Release 0.5 reports none of these four.
   std::string disk{};             ///< the present or last name of the copy's disk
   std::string disk_fault{};       ///< empty if there is none

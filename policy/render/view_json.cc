@@ -89,6 +89,8 @@ Json json_object(const model::MirrorReport& report) {
           {"low_space", report.is_low_on_space},
           {"file_system_errors", report.has_file_system_errors},
           {"differing_kib", json_value(report.differing_kib)},
+          {"kib_per_second", json_value(report.rate_kib)},
+          {"seconds_left", json_value(report.seconds_left)},
           {"verify_percent", json_value(report.verify_percent)},
           {"verified_at", report.verified_at
                               ? json_value(view::Time(std::chrono::seconds(*report.verified_at)))

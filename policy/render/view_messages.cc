@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/model/progress_text.h"
 #include "policy/render/view_names.h"
 #include "policy/view/witness.h"
 
@@ -40,6 +41,8 @@ std::string mirror_notes(const view::MirrorCopy& copy) {
     notes.push_back(base::cat(report.differing_kib.value_or(0), " KiB differ"));
   if (report.free_percent) notes.push_back(base::cat(*report.free_percent, " % free"));
   if (report.verify_percent) notes.push_back(base::cat(*report.verify_percent, " % verified"));
+  if (report.rate_kib && report.seconds_left)
+    notes.push_back(model::progress_text(*report.rate_kib, *report.seconds_left));
   return base::join(notes, ", ");
 }
 

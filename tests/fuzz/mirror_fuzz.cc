@@ -5,6 +5,7 @@
 #include "agents/native/mirror/control/tunnel_file.h"
 #include "agents/native/mirror/core/driver.h"
 #include "agents/native/mirror/core/peer_message.h"
+#include "agents/native/mirror/core/tuning.h"
 #include "agents/native/mirror/core/verification.h"
 #include "agents/native/mirror/core/write_count.h"
 #include "lib/model/drbd_state.h"
@@ -41,6 +42,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   systole::model::parse_proc_drbd(text, 0);
   mirror::parse_driver(text);
+  mirror::tuning_commands({}, text, text);
+  mirror::shown_peer_address(text);
+  mirror::clears_new_blocks(mirror::thin_pool_in(text));
   mirror::private_text(mirror::with_common_settings(std::string(text), "db", text), "db", "a");
   mirror::with_disk(std::string(text), "a", "/dev/x");
   systole::model::DrbdEvents events;

@@ -98,7 +98,8 @@ LAYERS = {
 
 # Header -> the only places that may include it, and what the others use instead.
 RESTRICTED = {
-    "lib/corosync_conf/source.h": (["lib", "crmd/facts", "fencing/witness", "agents/guard"], "crmd/facts/source.h"),
+    "lib/corosync_conf/source.h": (["lib", "crmd/facts", "fencing/witness", "agents/guard", "agents/native/mirror/watcher"],
+                                   "crmd/facts/source.h"),
     "lib/history/open_source.h": (["lib", "crmd/facts"], "crmd/facts/source.h"),
     "lib/history/json_writer.h": (["lib/history"], "lib/cli/json.h"),
 }

@@ -6,7 +6,10 @@ systole_core_library(agents_native_mirror_core
     core/window_rule.cc
     core/peer_message.cc
     core/repairs.cc
+    core/resync_pace.cc
     core/stall.cc
+    core/tuning.cc
+    core/upkeep.cc
     core/verification.cc
     core/witness_rule.cc
     core/rollback.cc
@@ -32,8 +35,8 @@ systole_library(agents_native_mirror_tools
 
 # The machine's block devices, and what it remembers about them.
 systole_library(agents_native_mirror_disk
-  SOURCES disk/block_devices.cc disk/memory.cc
-  DEPS agents_native_mirror_control lib_process_child lib_witness
+  SOURCES disk/block_devices.cc disk/discards.cc disk/memory.cc
+  DEPS agents_native_mirror_tools lib_process_child lib_witness
 )
 
 systole_library(agents_native_mirror_watcher
@@ -44,12 +47,14 @@ systole_library(agents_native_mirror_watcher
     watcher/log_lines.cc
     watcher/publisher.cc
     watcher/storage_probe.cc
+    watcher/tuner.cc
+    watcher/tuning_run.cc
     watcher/tunnel_follower.cc
     watcher/watcher.cc
     watcher/count_exchange.cc
     watcher/disk_follower.cc
   DEPS agents_native_mirror_disk agents_native_mirror_tools fencing_configuration lib_client lib_daemon lib_mounts lib_process
-       lib_netlink lib_witness
+       lib_corosync_conf lib_netlink lib_witness
 )
 systole_executable(systole_mirror OUTPUT systole-mirror
   SOURCES watcher/main.cc

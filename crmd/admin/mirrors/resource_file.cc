@@ -74,8 +74,8 @@ std::string resource_text(const MirrorSpec& spec) {
       "        ",
       kFencingOn,
       "\n"
+      "        # The cluster chooses the rates of a resync, unless you change or add one here.\n"
       "        c-fill-target 1M;\n"
-      "        # By default, any write of the service slows a resync down to 250 KiB/s.\n"
       "        c-min-rate 20M;\n"
       "    }\n"
       "    handlers {\n",

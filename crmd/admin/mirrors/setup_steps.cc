@@ -11,6 +11,7 @@
 #include "crmd/admin/mirrors/resource_file.h"
 #include "crmd/admin/mirrors/setup.h"
 #include "lib/base/strings.h"
+#include "lib/model/progress_text.h"
 
 namespace systole::crmd::mirrors {
 namespace {
@@ -316,14 +317,19 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
         connector_.connect({0, source_.name(), 1, {{0, setup_.sides[0].address}}});
     cli::Progress progress(true);
     const std::uint64_t total = setup_.sides[0].total().bytes;
+    const auto begun = std::chrono::steady_clock::now();
     while (observer && !is_done()) {
       const std::string used =
           (*observer)->run({{"df", "--block-size=1", "--output=used", mount_point_}}).value_or("");
       const auto bytes =
           base::parse_integer<std::uint64_t>(base::trim(used.substr(used.find('\n') + 1)));
-      progress.update(
-          base::cat("  ", size_text(std::min(bytes.value_or(0), total)), " of ", size_text(total)),
-          false);
+      const std::uint64_t copied = std::min(bytes.value_or(0), total);
+      const auto seconds = (std::chrono::steady_clock::now() - begun) / std::chrono::seconds(1);
+      const std::int64_t rate = static_cast<std::int64_t>(copied >> 10U) / seconds + 1;
+      const std::int64_t left = static_cast<std::int64_t>((total - copied) >> 10U) / rate;
+      progress.update(base::cat("  ", size_text(copied), " of ", size_text(total), ", ",
+                                model::progress_text(rate, left)),
+                      false);
     }
   }
 

@@ -85,6 +85,8 @@ class UpgradeFrom6(UpgradeTest):
         labs.wait_until(lambda: len({node.ask("cat /etc/drbd.d/*") for node in self.site.nodes}) == 1, SECONDS,
                         "the nodes agree on the disks", 2)
         self.assert_whole()
+        for node in self.site.nodes:
+            labs.wait_until(lambda on=node: "al-extents" in on.ask("drbdsetup show db"), SECONDS, "the mirror has been tuned", 2)
         self.assertEqual(self.clients.restarts(), 0)
         self.assertEqual(self.primary.run("dmesg").stdout.count("Began resync"), resyncs)
         self.systole(self.primary, "config show --services | systole plan --prune -", "No changes")

@@ -8,6 +8,7 @@
 #include "agents/native/mirror/control/drbdadm.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/settings.h"
+#include "agents/native/mirror/disk/discards.h"
 #include "agents/native/mirror/disk/memory.h"
 #include "lib/process/file.h"
 
@@ -69,7 +70,10 @@ base::Result<void> run_for_mirror(const std::vector<std::string>& words) {
   if (verb == "invalidate") return invalidate_copy(mirror);
   auto disk = OwnDisk::open(mirror);
   if (!disk) return disk.error();
-  if (verb == "reserve") return disk->reserve(words[2]);
+  if (verb == "reserve") {
+    const base::Result<void> done = disk->reserve(words[2]);
+    return done ? test_discards(mirror, words[2]) : done;
+  }
   if (verb == "claim") return disk->claim(words[2]);
   if (verb == "check") {
     const base::Result<void> done = disk->check();

@@ -48,7 +48,13 @@ Driver read_driver() {
 base::Result<std::optional<DrbdState>> read_drbd(std::int64_t minor) {
   const auto text = process::read_file(kProcFile);
   if (!text && text.error().code != base::Errc::kNoSuchFile) return text.error();
-  return model::parse_proc_drbd(text.value_or(""), minor);
+  std::optional<DrbdState> state = model::parse_proc_drbd(text.value_or(""), minor);
+  if (state && state->link == Link::kVerifying) {
+    const auto sectors = process::read_file(base::cat("/sys/block/drbd", minor, "/size"));
+    state->size_kib =
+        base::parse_integer<std::int64_t>(base::trim(sectors.value_or(""))).value_or(0) / 2;
+  }
+  return state;
 }
 
 }  // namespace systole::mirror

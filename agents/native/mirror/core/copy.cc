@@ -73,7 +73,7 @@ void Copy::consent(const Observation& seen) {
 void Copy::observe(const Observation& seen) {
   const DrbdState& drbd = seen.drbd;
   stall_.observe(seen.activity, seen.now);
-  verification_.observe(seen);
+  verification_.observe(seen, is_held(seen.now));
   has_consent_ = has_consent_ && !drbd.is_linked();
   rollback_.observe(seen, has_consent_);
   const bool is_promoted = seen.now < promoting_until_ && !is_barred_by_rollback();
@@ -218,7 +218,7 @@ model::MirrorReport Copy::report_of(const Observation& seen) {
     report.is_low_on_space = is_low_on_space_;
     report.has_file_system_errors = seen.file_system->has_errors;
   }
-  if (drbd.link == Link::kVerifying) report.verify_percent = drbd.percent;
+  if (drbd.link == Link::kVerifying) report.verify_percent = Verification::percent(drbd);
   if (drbd.is_in_sync() && drbd.out_of_sync_kib > 0) report.differing_kib = drbd.out_of_sync_kib;
   return report;
 }

@@ -57,6 +57,8 @@ class Copy {
   Decision step(const Observation& seen, const Limits& limits, Request request = Request::kNone);
 
   const VerifyRecord& record() const { return verification_.record(); }
+  /// Whether a command has asked for a pause of the repairs.
+  bool is_held(Milliseconds now) const { return repairs_.is_paused(now); }
 
  private:
   void observe(const Observation& seen);

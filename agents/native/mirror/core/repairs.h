@@ -65,6 +65,7 @@ class Repairs {
 
   /// A command is about to work on DRBD.
   void pause(Milliseconds now);
+  bool is_paused(Milliseconds now) const { return now < paused_until_; }
   void release() {
     paused_until_ = {};
     broken_resyncs_ = {};

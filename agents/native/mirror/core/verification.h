@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "agents/native/mirror/core/observation.h"
+#include "agents/native/mirror/core/repairs.h"
 
 namespace systole::mirror {
 
@@ -13,6 +14,10 @@ namespace systole::mirror {
 struct VerifyRecord {
   std::optional<std::int64_t> first_seen{};
   std::optional<std::int64_t> verified{};
+  /// A comparison that has not finished continues there.
+  std::optional<std::int64_t> position_kib{};
+
+  std::int64_t start_sector() const;
 
   bool operator==(const VerifyRecord&) const = default;
 };
@@ -22,20 +27,30 @@ std::string to_text(const VerifyRecord& record);
 std::optional<VerifyRecord> parse_verify_record(std::string_view text);
 
 /// Notes each comparison of the copies that runs to its end, whoever has begun it, and says when
-/// the next is due.
+/// the next is due. One that was interrupted continues where it stopped.
 class Verification {
  public:
-  explicit Verification(VerifyRecord record) : record_(record) {}
+  explicit Verification(VerifyRecord record)
+      : record_(record), position_kib_(record.position_kib) {}
 
-  void observe(const Observation& seen);
-  /// Whether to begin one now. Only the primary does, at night, and once a night.
+  /// `is_held`: a command works on DRBD, and may end the comparison early.
+  void observe(const Observation& seen, bool is_held);
+  /// Whether to begin or continue one now. Only the primary does. It begins a new one at night, and
+  /// once a night.
   bool take_turn(const Observation& seen, std::int64_t interval_days);
 
+  /// Of the whole device, while one is running.
+  static std::int64_t percent(const DrbdState& drbd);
   const VerifyRecord& record() const { return record_; }
 
  private:
   VerifyRecord record_;
+  std::optional<std::int64_t> position_kib_;  ///< newer than that of the record
   bool is_running_ = false;
+  bool was_held_ = false;  ///< during the present run
+  Milliseconds next_storing_{};
+  Stopwatch quiet_;
+  Backoff continuing_{Seconds(30), std::chrono::hours(12)};
   Milliseconds next_attempt_{};
 };
 

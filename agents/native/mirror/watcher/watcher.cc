@@ -19,6 +19,7 @@
 #include "agents/native/mirror/watcher/log_lines.h"
 #include "agents/native/mirror/watcher/publisher.h"
 #include "agents/native/mirror/watcher/storage_probe.h"
+#include "agents/native/mirror/watcher/tuner.h"
 #include "agents/native/mirror/watcher/tunnel_follower.h"
 #include "lib/base/log.h"
 #include "lib/client/cib_watcher.h"
@@ -38,7 +39,7 @@ using process::time_since_boot;
 constexpr Seconds kTick{1};
 constexpr Seconds kJobTimeout{120};
 
-process::Command command_for(Job job, const std::string& mirror) {
+process::Command command_for(Job job, const std::string& mirror, const VerifyRecord& record) {
   switch (job) {
     case Job::kConnect:
       return drbdadm_command(mirror, {"connect", mirror});
@@ -51,7 +52,8 @@ process::Command command_for(Job job, const std::string& mirror) {
     case Job::kInvalidate:
       return tool_command({std::string(kProgramPath), "disk", "invalidate", mirror});
     case Job::kVerify:
-      return drbdadm_command(mirror, {"--", "--start=0", "verify", mirror});
+      return drbdadm_command(
+          mirror, {"--", base::cat("--start=", record.start_sector()), "verify", mirror});
     case Job::kNone:
       break;
   }
@@ -83,6 +85,7 @@ class Watcher {
         counts_(mirror_, settings_.peer),
         probe_(settings_.minor.value_or(0)),
         disk_(loop, mirror_, settings_.peer),
+        tuner_(loop, mirror_, settings_),
         tunnel_(loop, mirror_, settings_.node),
         runner_(loop),
         cib_(loop, std::string(kWatcherProgram),
@@ -115,6 +118,7 @@ class Watcher {
       configuration_version_ = std::move(version);
     }
     disk_.set_peer_disk(read_peer_disk(cib, mirror_, settings_));
+    tuner_.read_peer(cib);
     const ClusterFacts facts = read_cluster(cib, mirror_, settings_, fencing_);
     if (std::exchange(cluster_, facts) != facts) step();
   }
@@ -187,6 +191,8 @@ class Watcher {
     tunnel_.follow(*seen);
     disk_.follow(*seen);
     disk_.complete(decision.report);
+    tuner_.follow(*seen, copy_.is_held(seen->now));
+    tuner_.complete(decision.report);
     log_changes(mirror_, last_, decision);
     publish(decision, seen->now);
     counts_.store(decision.count);
@@ -213,7 +219,7 @@ class Watcher {
   }
 
   void run(Job job) {
-    const process::Command command = command_for(job, mirror_);
+    const process::Command command = command_for(job, mirror_, copy_.record());
     base::log(LogLevel::kNotice, mirror_, ": running ", base::join(command.argv, " "));
     warn_if_failed(runner_.start(command, {.timeout = kJobTimeout},
                                  [this, command, job](const process::Outcome& outcome) {
@@ -257,6 +263,7 @@ class Watcher {
   CountExchange counts_;
   StorageProbe probe_;
   DiskFollower disk_;
+  Tuner tuner_;
   TunnelFollower tunnel_;
   process::Runner runner_;
   client::CibWatcher cib_;

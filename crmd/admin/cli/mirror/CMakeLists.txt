@@ -1,5 +1,6 @@
 systole_library(crmd_admin_cli_mirror
   SOURCES
+    comparison.cc
     convert.cc
     deletion.cc
     grow.cc

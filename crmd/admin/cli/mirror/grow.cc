@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/cli/mirror/actions.h"
+#include "crmd/admin/cli/mirror/comparison.h"
 #include "crmd/admin/machines/retry.h"
 #include "crmd/admin/mirrors/configured.h"
 #include "crmd/admin/mirrors/directory.h"
@@ -27,7 +28,11 @@ base::Result<machines::Job> file_system_job(machines::Machine& primary, const st
 /// Returns when the device has its new size. The peer's answer can come after drbdadm has ended.
 base::Result<void> grow_device(const std::array<mirrors::End, 2>& ends, const std::string& name) {
   machines::Machine& primary = *ends[0].node;
-  base::Result<void> done = mirrors::drbdadm(primary, name, {"resize"});
+  // DRBD refuses to resize during a verify. The watchers continue it afterwards.
+  const mirrors::RepairPause first(primary, name);
+  const mirrors::RepairPause second(*ends[1].node, name);
+  base::Result<void> done = stop_verify(ends, name);
+  if (done) done = mirrors::drbdadm(primary, name, {"resize"});
   if (!done) return done;
   return machines::retry(std::chrono::minutes(1), [&]() -> base::Result<void> {
     const auto state = mirrors::read_drbd_state(primary, name);
@@ -109,6 +114,8 @@ base::Result<int> grow(const Invocation& invocation) {
                       ". It cannot fail over until the new part has been copied.")
           : base::cat("The mirror already fills ", smaller.title, " (",
                       mirrors::size_text(smaller.size), "); for more space, enlarge both disks."));
+  if (has_room && primary.state.is_verifying())
+    plan->warnings.emplace_back("The comparison of the copies is interrupted meanwhile.");
   plan->steps[change::Phase::kPreparation] = growth_steps(*ends, name, has_room, *job);
   return invocation.application.complete(*std::move(plan), &invocation.runner);
 }

@@ -3,22 +3,26 @@
 #include <thread>
 
 #include "crmd/admin/cli/mirror/actions.h"
+#include "crmd/admin/cli/mirror/comparison.h"
 #include "crmd/admin/mirrors/configured.h"
 #include "crmd/admin/mirrors/ends.h"
 #include "lib/base/strings.h"
+#include "lib/cli/terminal.h"
 
 namespace systole::crmd::mirror_command {
 namespace {
 
 base::Result<mirrors::DrbdState> await_verify(const Invocation& invocation,
-                                              machines::Machine& node) {
+                                              const mirrors::End& end) {
+  cli::Progress progress;
   const auto deadline = std::chrono::steady_clock::now() + invocation.application.timeout();
   for (;; std::this_thread::sleep_for(std::chrono::seconds(2))) {
-    auto state = mirrors::read_drbd_state(node, invocation.name);
+    auto state = mirrors::read_drbd_state(*end.node, invocation.name);
     if (!state || !state->is_verifying() || invocation.call.has(change::kNoWait) ||
         std::chrono::steady_clock::now() > deadline) {
       return state;
     }
+    progress.update("  " + verify_progress(end), false);
   }
 }
 
@@ -39,19 +43,29 @@ base::Result<int> verify(const Invocation& invocation) {
   auto plan = application.plan({});
   if (!plan) return plan.error();
   plan->has_work = true;
-  plan->warnings.emplace_back("Both disks are read completely, while the service runs.");
+  const std::int64_t sector = read_verify_record(*source.node, name).start_sector();
+  const auto sectors = static_cast<std::int64_t>(source.state.size_kib * 2);
+  plan->warnings.push_back(
+      sector == 0 || sector >= sectors || source.state.is_verifying()
+          ? "Both disks are read completely, while the service runs."
+          : base::cat("The last comparison stopped at ", sector * 100 / sectors,
+                      " %. The rest of both disks is read, while the service runs."));
   plan->steps[change::Phase::kPreparation].emplace_back().run = [&] {
     application.say("Comparing the copies. If you interrupt this command, the comparison goes on.");
     if (source.state.is_verifying()) return base::Result<void>();
-    return mirrors::drbdadm(*source.node, name, {"--", "--start=0", "verify"});
+    return mirrors::drbdadm(*source.node, name,
+                            {"--", base::cat("--start=", sector < sectors ? sector : 0), "verify"});
   };
   const auto begun = application.run(*std::move(plan));
   if (!begun) return begun.error();
   if (!*begun) return application.finish();
-  const auto state = await_verify(invocation, *source.node);
+  const auto state = await_verify(invocation, source);
   if (!state) return state.error();
-  if (!state->is_in_sync()) {
-    return {base::Errc::kIo, "the comparison was interrupted; see systole mirror status"};
+  if (!state->is_in_sync() ||
+      (!state->is_verifying() && read_verify_record(*source.node, name).position_kib)) {
+    return {base::Errc::kIo,
+            "the comparison was interrupted; see systole mirror status, and run this command again "
+            "to continue it"};
   }
   if (state->out_of_sync_kib > 0) {
     const std::string& standby = ends->back().node->name();

@@ -50,6 +50,22 @@ TEST(ProcDrbd, KeepsTheDevicesApart) {
   EXPECT_TRUE(device(10).is_ahead() && !device(10).is_suspended);
 }
 
+TEST(ProcDrbd, HasTheProgress_InBothUnits) {
+  EXPECT_EQ(device(1).left_kib, 280);
+  EXPECT_EQ(device(1).rate_kib, 40);
+  const DrbdState large =
+      parse_proc_drbd(R"( 1: cs:VerifyS ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
+    ns:7 nr:5 dw:0 dr:353092 al:8 bm:0 lo:3969 pe:893 ua:5108 ap:0 ep:1 wo:f oos:0
+	[>....................] verified:  2.8% (12136/12476)M
+	finish: 0:01:46 speed: 116,176 (110,000) want: 224,840 K/sec
+)",
+                      1)
+          .value_or(DrbdState());
+  EXPECT_EQ(large.left_kib, 12136 * 1024);
+  EXPECT_EQ(large.rate_kib, 116176);
+  EXPECT_EQ(large.link_kib, 12);
+}
+
 TEST(ProcDrbd, NeverReadsAsAhead_IfItIsCutOff) {
   for (std::size_t size = 0; size < kProc.size(); ++size) {
     EXPECT_FALSE(parse_proc_drbd(kProc.substr(0, size), 0).value_or(DrbdState()).is_ahead());
