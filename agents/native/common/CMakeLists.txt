@@ -11,3 +11,5 @@ systole_library(agents_native_common
     syslog_socket.cc
   DEPS lib_base lib_process_child
 )
+
+systole_library(agents_native_ping SOURCES ping.cc DEPS lib_netlink lib_process)
