@@ -67,7 +67,8 @@ void ClusterAdapter::show_life_if_busy() {
 void ClusterAdapter::on_view(const cluster::View& view) {
   // A held node learns within moments whether it was fenced, and then resets itself. If it reported
   // its services first, the winner would find them active twice, and restart its own.
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  // After a long pause, systemd's watchdog restarts the guard first, which can take seconds.
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   while (view.members.size() > 1 && access(witness::kHeldMarker, F_OK) == 0 &&
          std::chrono::steady_clock::now() < deadline) {
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
