@@ -239,14 +239,22 @@ void WitnessNode::start_alone(Microseconds delay) {
 }
 
 void WitnessNode::fence_absent_peer() {
-  const auto go_on = [this](const fencing::HistoryEntry& entry) {
-    if (!entry.result.ok() || !waits_alone()) return start_alone(30s);
+  const std::string peer = room_.machine(1 - side_).name();
+  const auto go_on = [this](bool is_fenced) {
+    if (!is_fenced || !waits_alone()) return start_alone(30s);
     room_.note(side_, "lone starts");
     room_.at.network.votequorum().unblock({machine_.number()});
     room_.at.network.recalculate(50ms);
   };
-  machine_.fencer().fence(room_.machine(1 - side_).name(), fencing::Action::kReboot,
-                          {.delay = std::nullopt}, go_on);
+  if (layout_.drained_side == 1 - side_) {
+    return await_guard(GuardRequest::kDepose, 35s, [this, peer, go_on](bool is_deposed) {
+      if (is_deposed && waits_alone()) machine_.fencer().confirm(peer);
+      go_on(is_deposed);
+    });
+  }
+  machine_.fencer().fence(
+      peer, fencing::Action::kReboot, {.delay = std::nullopt},
+      [go_on](const fencing::HistoryEntry& entry) { go_on(entry.result.ok()); });
 }
 
 void WitnessNode::run_agent(const AgentRun& run) {

@@ -122,7 +122,8 @@ class Story {
     pair_.configure();
   }
 
-  /// A node is drained and rebooted, perhaps beside a dead witness.
+  /// A node is drained and rebooted, perhaps beside a dead witness. Later the other node boots
+  /// while it is off.
   void drain() {
     const std::size_t side = any_side();
     if (world_.chance(50)) begin(pair_.etcd.dead);
@@ -134,6 +135,14 @@ class Story {
     shut_down(side);
     wait(10s, 20s);
     expect_service("while a drained node is off");
+    switch_on(side);
+    wait(60s, 70s);
+    pair_.etcd.dead = {};
+    wait(35s, 40s);
+    shut_down(side);
+    cut(1 - side);
+    boot_alone(1 - side);
+    expect_service("after a lone boot beside a drained node");
     switch_on(side);
     wait(60s, 70s);
     pair_.layout.drained_side.reset();

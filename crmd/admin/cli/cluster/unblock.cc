@@ -47,6 +47,16 @@ base::Result<void> become_sole(model::GuardRequest request, std::chrono::seconds
                     obstacle.empty() ? "it is drained, or the other node runs" : obstacle)};
 }
 
+/// The fencer asks the guard the same, but would also reset the peer with a power device.
+base::Result<void> fence_by_lease(const std::string& peer) {
+  if (witness::await_guard(model::GuardRequest::kDepose, kRecordPatience))
+    return fences::Fencer::current().confirm(peer);
+  return {base::Errc::kUnsafe,
+          base::cat(
+              "the witness cannot fence ", peer,
+              ", which is drained and is therefore not reset; see systole cluster unblock --help")};
+}
+
 /// One run of `cluster unblock`.
 class Unblocking {
  public:
@@ -109,6 +119,18 @@ class Unblocking {
   base::Result<int> run_unattended() {
     const std::vector<std::string> absent = awaited_nodes();
     if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
+    // A drained peer may be in the middle of its upgrade, so its power stays untouched.
+    const auto peer = policy::node_named(status_, absent.front());
+    // Node::standby is set only for a node that has joined since this boot.
+    spares_peer_ =
+        peer &&
+        base::parse_bool(status_.node(*peer).attributes.value_or("standby", "")).value_or(false);
+    if (spares_peer_ && !witness_) {
+      runner_.say(base::cat(absent.front(),
+                            " is drained, so this node waits for it. To go on without it, run "
+                            "systole cluster unblock."));
+      return 0;
+    }
     if (witness_) {
       const auto taken = become_sole(model::GuardRequest::kTake, kRecordPatience);
       const auto now = taken ? read_votes(own_) : taken.error();
@@ -227,6 +249,10 @@ class Unblocking {
   }
 
   machines::Step ensure_off(const std::string& name, const std::string& action) {
+    if (spares_peer_) {
+      return {.description = base::cat("Waiting until the lease of ", name, " has ended."),
+              .run = [name] { return fence_by_lease(name); }};
+    }
     if (call_.has(kConfirm)) {
       return {.description = base::cat("Recording that ", name, " is off."),
               .run = [name] { return fences::Fencer::current().confirm(name); }};
@@ -311,6 +337,7 @@ class Unblocking {
   machines::Machine& own_;
   const corosync_conf::Settings& settings_;
   const policy::Status& status_;
+  bool spares_peer_ = false;
   Votes votes_;  ///< when the command began
   std::optional<model::WitnessReport> witness_ = read_witness();
 };
