@@ -31,5 +31,6 @@ class RecipeTest(recipe.RecipeMixin, MachineTest):
         """Waits until both copies of the DRBD recipe are up to date and either may be promoted."""
         first = self.lab.nodes[0]
         self.wait(lambda: "UpToDate/UpToDate" in first.run("drbdadm dstate data", check=False).stdout, "the copies are equal")
-        self.wait(lambda: "drbd-fence" not in first.run("cibadmin --query --scope constraints").stdout, "DRBD lifts its ban")
+        self.wait(lambda: first.run("systole mirror status", check=False).stdout.count(" current ") == 2,
+                  "both copies are current")
         self.wait_active("drbd", *self.lab.nodes)

@@ -12,6 +12,7 @@ class Drbd(RecipeTest):
         node1, node2 = self.lab.nodes
         self.follow("README.md", "drbd.md")
         self.wait_active("data", node1)
+        self.wait_for_mirror()
         self.assert_clean()
         recipe.show("recipes/drbd.md#services", node1)
         node1.run("echo first >/data/lines && sync")
