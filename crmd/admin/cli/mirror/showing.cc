@@ -7,13 +7,13 @@
 
 #include "crmd/admin/cli/mirror/actions.h"
 #include "crmd/admin/mirrors/configured.h"
+#include "crmd/facts/failed_fencings.h"
 #include "crmd/health/judge.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"
 #include "policy/render/view_json.h"
 #include "policy/render/view_messages.h"
-#include "policy/view/build_view.h"
 
 namespace systole::crmd::mirror_command {
 namespace {
@@ -77,8 +77,9 @@ base::Result<int> show_status(cli::Call& call, const std::string& name) {
     if (!named) return named.error();
     mirrors = {*named};
   }
-  View view = policy::view::build_view(policy::plan(*cib->snapshot));
-  health::judge(view);
+  View view = facts::status_view(
+      policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
+      [&] { return facts::read_failed_fencings(*source); }, source->corosync_file());
   keep_only(mirrors, view);
   call.print(call.wants_json() ? policy::render::view_json(view)
                                : status_text(view, call.terminal()));

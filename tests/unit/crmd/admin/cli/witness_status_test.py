@@ -135,6 +135,17 @@ class Status(WithWitness):
         self.assertRegex(self.systole("status"), "DOWN +web +held")
         self.assertNotIn("fence confirm", self.systole("status"))
 
+    def test_the_status_of_a_mirror_knows_the_witness(self):
+        """It gives the same advice."""
+        clone = """<clone id="db-mirror"><meta_attributes id="c"><nvpair id="c1" name="promotable" value="true"/>
+            </meta_attributes><primitive id="db-drbd" class="ocf" provider="systole" type="mirror"><instance_attributes id="d">
+            <nvpair id="d1" name="resource" value="db"/><nvpair id="d2" name="nodes" value="node1 node2"/>
+            </instance_attributes></primitive></clone>"""
+        mirror = {"systole-mirror-db": "current", "systole-copy-db": "1 peer=node2 primary writes-wait"}
+        text = self.systole("mirror status", cib("id=4f1c trouble=silent held", LOST, resources=clone, attributes=mirror))
+        self.assertIn("systole cluster unblock --confirm on node1", text)
+        self.assertNotIn("fence confirm", text)
+
     def test_a_lone_node_says_why_it_waits(self):
         """It has booted without its peer."""
         self.assertRegex(self.problems(cib(LOST, "id=4f1c", quorum=0))["no_quorum"], "After a boot.*goes on by itself.*unblock")
