@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/health/parts.h"
+#include "lib/base/shell_quote.h"
 #include "lib/model/agent_traits.h"
 
 namespace systole::crmd::health {
@@ -67,8 +68,15 @@ void describe_disconnected(const View& view, const std::string& mirror, Problem&
 
 void describe_diskless(const MirrorCopy& copy, Problem& problem) {
   const model::MirrorReport report = report_of(copy);
-  problem.text += cat(" has lost its disk", report.disk.empty() ? "" : " ", report.disk);
   problem.command = cat("systole mirror replace ", copy.mirror, " ", copy.node, " ");
+  if (report.disk_fault == model::disk_fault::kOlder) {
+    problem.text += cat(" does not use ", report.found_disks,
+                        ", because that disk has gone back in time, as to a snapshot");
+    problem.command += report.found_disks;
+    problem.advice = cat("to fill it from the other copy, run ", problem.command);
+    return;
+  }
+  problem.text += cat(" has lost its disk", report.disk.empty() ? "" : " ", report.disk);
   if (report.disk_fault != model::disk_fault::kUncertain) {
     if (copy.report) problem.text += "; it tries to attach it again, except in maintenance";
     problem.command += "DISK";
@@ -160,6 +168,45 @@ Found find_stalled_disk(const View& view, const MirrorCopy& copy) {
   return of_copy(copy, {.text = cat("The disk of the mirror ", place_of(copy), " has stalled"),
                         .advice = stall_advice(view, copy, report.is_primary),
                         .severity = report.is_primary ? Health::kDown : Health::kDegraded});
+}
+
+Found find_blocked_writes(const View&, const MirrorCopy& copy) {
+  const model::MirrorReport report = report_of(copy);
+  if (report.writes_hang) {
+    return of_copy(copy, {.text = cat("The mirror ", place_of(copy), " completes no write"),
+                          .advice = cat("check its network and the disk of ", report.peer),
+                          .severity = Health::kDown});
+  }
+  if (!report.is_frozen) return {};
+  const std::string directory =
+      report.directory.starts_with('/') ? base::shell_quote(report.directory) : "DIRECTORY";
+  return of_copy(copy, {.text = cat("The file system of the mirror ", place_of(copy),
+                                    " is frozen, and accepts no write"),
+                        .advice = cat("unless a backup still needs that, run fsfreeze --unfreeze ",
+                                      directory, " on ", copy.node),
+                        .severity = Health::kDown});
+}
+
+Found find_unfit_link(const View& view, const MirrorCopy& copy) {
+  if (!is_first_to_report(view, copy, [](const auto& each) { return !each.link_fault.empty(); }))
+    return {};
+  const model::MirrorReport report = report_of(copy);
+  const std::string link = cat("The link of the mirror ", copy.mirror, " from ", copy.node, " to ",
+                               report.peer_address.empty() ? report.peer : report.peer_address);
+  const std::string port = report.peer_port ? cat("TCP port ", *report.peer_port) : "its TCP port";
+  Problem problem{.resource = copy.mirror};
+  if (report.link_fault == model::link_fault::kLargePackets) {
+    problem.text = link + " drops large packets";
+    problem.advice =
+        "give both nodes an MTU that the switches carry; the copies then connect again";
+  } else if (report.link_fault == model::link_fault::kPort) {
+    problem.text = cat(link, " carries pings, but no connection to ", port);
+    problem.advice = "open that port in both firewalls, also for UDP if the mirror is encrypted";
+  } else {
+    problem.text = cat(link, " carries neither pings nor a connection to ", port);
+    problem.advice = "check its cable, its addresses and the firewalls";
+  }
+  return problem;
 }
 
 Found find_needed_consent(const View& view, const MirrorCopy& copy) {

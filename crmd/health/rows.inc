@@ -88,6 +88,10 @@ PROBLEM("mirror-writes-wait", kError, kAtOnce, kOfCopy | kNeedsPerson, MirrorCop
         "The service completes no write.", "")
 PROBLEM("mirror-stalled", kError, kAtOnce, kOfCopy, MirrorCopy, find_stalled_disk,
         "The copy completes no write.", "")
+PROBLEM("mirror-writes-blocked", kError, kIfLasting, kOfCopy, MirrorCopy, find_blocked_writes,
+        "The service completes no write.", "")
+PROBLEM("mirror-link-unfit", kError, kIfLasting, kOfCopy, MirrorCopy, find_unfit_link,
+        "New writes reach only one copy.", "")
 PROBLEM("mirror-needs-consent", kError, kAtOnce, kOfCopy | kNeedsPerson, MirrorCopy, find_needed_consent,
         "The service stays stopped.", "")
 PROBLEM("mirror-split-brain", kError, kAtOnce, kOfCopy | kNeedsPerson, MirrorCopy, find_split_brain,

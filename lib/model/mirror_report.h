@@ -27,9 +27,21 @@ inline constexpr std::string_view kMissing = "missing";
 inline constexpr std::string_view kUncertain = "uncertain";
 /// Something other than the agent has attached a disk with another file system.
 inline constexpr std::string_view kForeign = "foreign";
+/// The disk lacks writes that its node has seen on it, as after a return to a snapshot.
+inline constexpr std::string_view kOlder = "older";
 /// The disk's sectors are larger than those of the file system.
 inline constexpr std::string_view kSectors = "sectors";
 }  // namespace disk_fault
+
+/// The values of MirrorReport::link_fault.
+namespace link_fault {
+/// Only small packets pass. A primary stays disconnected until large ones do.
+inline constexpr std::string_view kLargePackets = "large-packets";
+/// Both copies try to connect in vain, although the peer's address answers pings.
+inline constexpr std::string_view kPort = "port";
+/// The same, but that address does not answer.
+inline constexpr std::string_view kSilent = "silent";
+}  // namespace link_fault
 
 /// Each flag but `is_primary` is a problem of the cluster.
 struct MirrorReport {
@@ -59,6 +71,15 @@ struct MirrorReport {
   /// the primary fenced after `stall_limit` if the other copy works; `systole fence node` does
   /// that at once.
   bool is_stalled = false;
+  /// The primary completes no write, although it is not suspended and its own disk works.
+  bool writes_hang = false;
+  /// The file system lets no writer in, as after `fsfreeze`.
+  bool is_frozen = false;
+  std::string directory{};  ///< with `is_frozen`, unless it contains white space
+
+  std::string link_fault{};    ///< empty if there is none
+  std::string peer_address{};  ///< these two come with `link_fault`, if they are known
+  std::optional<std::int64_t> peer_port{};
 
   /// These three come only from the node that has the file system mounted. The percentage is the
   /// lesser of space and inodes. To get space, delete files, or enlarge both disks and run

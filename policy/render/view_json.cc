@@ -85,6 +85,8 @@ Json json_object(const model::MirrorReport& report) {
           {"half_copied", report.is_half_copied},
           {"split_brain", report.has_split_brain},
           {"stalled", report.is_stalled},
+          {"writes_hang", report.writes_hang},
+          {"frozen", report.is_frozen},
           {"free_percent", json_value(report.free_percent)},
           {"low_space", report.is_low_on_space},
           {"file_system_errors", report.has_file_system_errors},

@@ -34,6 +34,8 @@ std::string mirror_notes(const view::MirrorCopy& copy) {
   if (report.is_primary) notes.emplace_back("primary");
   if (report.writes_wait) notes.emplace_back("writes wait");
   if (report.is_stalled) notes.emplace_back("stalled");
+  if (report.writes_hang) notes.emplace_back("writes hang");
+  if (report.is_frozen) notes.emplace_back("frozen");
   if (report.is_half_copied) notes.emplace_back("incomplete");
   if (report.has_split_brain) notes.emplace_back("split brain");
   if (report.has_file_system_errors) notes.emplace_back("file system errors");

@@ -32,7 +32,8 @@ std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes) {
 
 bool blocks_writes(const MirrorCopy& copy) {
   return copy.report &&
-         (copy.report->writes_wait || (copy.report->is_stalled && copy.report->is_primary));
+         (copy.report->writes_wait || copy.report->writes_hang || copy.report->is_frozen ||
+          (copy.report->is_stalled && copy.report->is_primary));
 }
 
 }  // namespace systole::policy::view

@@ -4,6 +4,7 @@
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/tunnel_file.h"
 #include "agents/native/mirror/core/driver.h"
+#include "agents/native/mirror/core/journal_mark.h"
 #include "agents/native/mirror/core/peer_message.h"
 #include "agents/native/mirror/core/tuning.h"
 #include "agents/native/mirror/core/verification.h"
@@ -47,6 +48,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   mirror::clears_new_blocks(mirror::thin_pool_in(text));
   mirror::private_text(mirror::with_common_settings(std::string(text), "db", text), "db", "a");
   mirror::with_disk(std::string(text), "a", "/dev/x");
+  mirror::endpoint_in(text, "a");
+  const mirror::ReadBytes disk = [&](std::uint64_t offset, std::size_t count) {
+    return offset <= size && count <= size - offset
+               ? std::optional(std::string(text.substr(offset, count)))
+               : std::nullopt;
+  };
+  if (const auto end = mirror::find_journal_end(disk); end && mirror::is_before_mark(disk, *end))
+    __builtin_trap();
+  read_twice(mirror::parse_journal_mark, text);
   systole::model::DrbdEvents events;
   systole::model::read_event(text, events);
   read_twice(mirror::parse_peer_message, text);

@@ -10,6 +10,9 @@ systole_core_library(agents_native_mirror_core
     core/stall.cc
     core/tuning.cc
     core/upkeep.cc
+    core/write_watch.cc
+    core/link_check.cc
+    core/journal_mark.cc
     core/verification.cc
     core/witness_rule.cc
     core/rollback.cc
@@ -35,7 +38,7 @@ systole_library(agents_native_mirror_tools
 
 # The machine's block devices, and what it remembers about them.
 systole_library(agents_native_mirror_disk
-  SOURCES disk/block_devices.cc disk/discards.cc disk/memory.cc
+  SOURCES disk/block_devices.cc disk/discards.cc disk/journal.cc disk/memory.cc
   DEPS agents_native_mirror_tools lib_process_child lib_witness
 )
 
@@ -44,6 +47,8 @@ systole_library(agents_native_mirror_watcher
     watcher/cluster_reader.cc
     watcher/event_feed.cc
     watcher/fencing_facts.cc
+    watcher/journal_follower.cc
+    watcher/link_probe.cc
     watcher/log_lines.cc
     watcher/publisher.cc
     watcher/storage_probe.cc
@@ -51,10 +56,11 @@ systole_library(agents_native_mirror_watcher
     watcher/tuning_run.cc
     watcher/tunnel_follower.cc
     watcher/watcher.cc
+    watcher/write_probe.cc
     watcher/count_exchange.cc
     watcher/disk_follower.cc
   DEPS agents_native_mirror_disk agents_native_mirror_tools fencing_configuration lib_client lib_daemon lib_mounts lib_process
-       lib_corosync_conf lib_netlink lib_witness
+       lib_corosync_conf lib_netlink lib_witness agents_native_ping
 )
 systole_executable(systole_mirror OUTPUT systole-mirror
   SOURCES watcher/main.cc

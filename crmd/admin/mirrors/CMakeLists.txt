@@ -9,6 +9,7 @@ systole_library(crmd_admin_mirrors
     drbd.cc
     ends.cc
     further_directories.cc
+    generations.cc
     link.cc
     link_choice.cc
     lone_copy.cc

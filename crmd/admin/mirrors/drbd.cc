@@ -1,6 +1,7 @@
 #include "crmd/admin/mirrors/drbd.h"
 
 #include "agents/native/mirror/control/settings.h"
+#include "agents/native/mirror/core/driver.h"
 #include "crmd/admin/machines/retry.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
@@ -56,6 +57,11 @@ base::Result<void> require_drbd(machines::Machine& node) {
   return {base::Errc::kUnsupported,
           base::cat(node.name(), " has DRBD ", base::trim(module->out),
                     ", but this command sets up only DRBD 8.4, which Debian's kernel has")};
+}
+
+std::string untested_driver(machines::Machine& node) {
+  const std::string version = node.run({{"modinfo", "--field", "version", "drbd"}}).value_or("");
+  return mirror::Driver{std::string(base::trim(version))}.untested_name();
 }
 
 base::Result<void> ask_agent(machines::Machine& node, const std::string& name,

@@ -34,6 +34,9 @@ base::Result<DrbdState> read_drbd_state(machines::Machine& node, const std::stri
 /// kNoSuchFile, with the package to install, unless the node has the tools and the kernel module.
 base::Result<void> require_drbd(machines::Machine& node);
 
+/// The version of the node's module, or empty if it is the tested one or is unknown.
+std::string untested_driver(machines::Machine& node);
+
 /// Sends a request of agents/native/mirror/control/channel.h. An error unless the answer is yes.
 base::Result<void> ask_agent(machines::Machine& node, const std::string& name, std::string request);
 

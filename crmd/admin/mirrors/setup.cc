@@ -166,6 +166,11 @@ Result<void> check_filled(MirrorSetup& setup) {
            (setup.text.empty() || disk.facts.is_proven || disk.facts.owner == name);
   };
   for (const MirrorSide& side : setup.sides) {
+    if (side.disk.facts.is_older) {
+      return {Errc::kUnsafe, cat(side.disk.title,
+                                 " has gone back in time; see systole mirror "
+                                 "replace --help")};
+    }
     auto fits = require_available(setup, side);
     if (fits) fits = require_own_label(side.disk, setup.request);
     if (fits) fits = require_sectors(side.disk, source);

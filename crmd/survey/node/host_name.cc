@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <vector>
 
-#include "agents/native/mirror/control/private_text.h"
 #include "agents/native/mirror/control/resource_text.h"
+#include "agents/native/mirror/control/settings.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
@@ -19,7 +19,7 @@ namespace {
 /// The hosts of a resource file; none unless its device exists, and needs the host name.
 std::vector<std::string> hosts_of_running_mirror(const std::string& path) {
   const std::string text = process::read_file(path).value_or("");
-  if (mirror::has_own_handler(text, std::filesystem::path(path).stem().native())) return {};
+  if (text.find(mirror::kProgramPath) != std::string::npos) return {};
   if (access(mirror::device_in(text).c_str(), F_OK) != 0) return {};
   const std::vector<std::string_view> words = mirror::resource_words(text);
   std::vector<std::string> hosts;

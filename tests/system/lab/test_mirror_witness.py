@@ -73,7 +73,10 @@ class WithWitness(MirrorTest):
         self.assert_whole()
 
     def test_an_old_snapshot_that_nobody_notices_is_discarded(self):
-        """Only the mirror's disk returns."""
+        """Only the mirror's disk returns, and the node cannot keep its mark."""
+        mark = "/var/lib/systole/mirror-disks/db.disk-mark-1"
+        self.standby.run(f"rm -f {mark}; mkdir {mark}")
+        self.addCleanup(self.standby.run, f"rmdir {mark}")
         labs.run("cp", "--sparse=always", self.outlive_snapshot() / "own.img", self.standby.directory)
         self.standby.start()
         labs.wait_until(lambda: "Unrelated data" in self.standby.ask("dmesg"), SECONDS, "DRBD refuses the copy", 2)

@@ -7,6 +7,7 @@
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/control/run_lock.h"
 #include "agents/native/mirror/disk/block_devices.h"
+#include "agents/native/mirror/disk/journal.h"
 #include "agents/native/mirror/disk/memory.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
@@ -88,6 +89,12 @@ DiskChoice OwnDisk::choose() const {
   return choose_disk(known_, devices);
 }
 
+bool OwnDisk::is_older(const BlockDevice& device) const {
+  // A resync may have begun to overwrite the journal before the watcher has dropped the mark.
+  return !device.label.is_half_copied && !device.label.digest.empty() &&
+         has_gone_back(mirror_, device.name);
+}
+
 std::string OwnDisk::name_for(const BlockDevice& device) const {
   if (device.name == known_.named) return named_path_;
   const std::string first = known_.record ? known_.record->first_name : "";
@@ -144,7 +151,10 @@ base::Result<void> OwnDisk::use(const BlockDevice& device, bool has_twin) {
 base::Result<void> OwnDisk::find() {
   if (!attached_.empty()) return check();
   DiskChoice choice = choose();
-  if (choice.device) {
+  const bool is_too_old = choice.device && is_older(*choice.device);
+  if (is_too_old) {
+    choice.uncertain = {name_for(*choice.device)};
+  } else if (choice.device) {
     // A file system alone may be anybody's. check() learns the disk if DRBD can attach it.
     if (!is_known() && !choice.device->label.has_metadata) return write_name(host_, named_path_);
     return use(*choice.device, choice.has_twin);
@@ -154,9 +164,15 @@ base::Result<void> OwnDisk::find() {
                               .found_disks = base::join(choice.uncertain, ",")};
   finding.disk_fault =
       choice.uncertain.empty() ? model::disk_fault::kMissing : model::disk_fault::kUncertain;
+  if (is_too_old) finding.disk_fault = model::disk_fault::kOlder;
   log_failure(store_finding(mirror_, finding));
   if (!known_.named.empty() && read_device(known_.named).label.has_metadata)
     log_failure(write_name(host_, base::cat(named_path_, kRefusedSuffix)));
+  if (is_too_old) {
+    return {base::Errc::kNotFound,
+            base::cat("the disk ", finding.found_disks, " of the mirror ", mirror_,
+                      " has gone back in time; see systole mirror status")};
+  }
   return {base::Errc::kNotFound,
           base::cat("cannot find the disk of the mirror ", mirror_, ", which was ", named_path_,
                     "; see systole mirror status")};
@@ -186,6 +202,7 @@ base::Result<void> OwnDisk::claim(const std::string& path) {
   if (device.label.digest.empty()) return {base::Errc::kIo, "cannot read " + path};
   const DiskRecord record{device.label.copy, device.kind, device.serial, device.place, false, path};
   base::Result<void> done = store_seal(mirror_, "");
+  if (done) done = forget_journal_mark(mirror_);
   // The count vouches for the earlier disk. Beside a witness, it would let this one serve alone.
   if (done && attached_.empty() && device.label.digest != known_.seal)
     done = witness::erase_state(count_path(mirror_));
@@ -198,6 +215,7 @@ base::Result<void> OwnDisk::reserve(const std::string& path) {
   if (!attached_.empty())
     return {base::Errc::kBusy, base::cat("the mirror ", mirror_, " still uses ", attached_)};
   base::Result<void> done = store_seal(mirror_, "");
+  if (done) done = forget_journal_mark(mirror_);
   if (done) done = store_record(mirror_, {.copy = std::string(kNoCopy), .first_name = path});
   return done && is_on_this_node() ? write_name(host_, path) : done;
 }
@@ -207,7 +225,13 @@ base::Result<void> OwnDisk::seal() const {
   const BlockDevice device = read_device(known_.named);
   const bool is_usual = device.serial == known_.record->serial &&
                         device.place == known_.record->place && is_own_label(known_, device.label);
-  return is_usual ? store_seal(mirror_, device.label.digest) : base::Result<void>();
+  if (!is_usual) return {};
+  // Only a watcher begins a mark, because nothing else keeps it up to date through a resync.
+  if (has_journal_mark(mirror_)) {
+    log_failure(device.label.is_half_copied ? forget_journal_mark(mirror_)
+                                            : note_journal_end(mirror_, device.name));
+  }
+  return store_seal(mirror_, device.label.digest);
 }
 
 DiskFacts OwnDisk::show(const std::string& path) const {
@@ -219,9 +243,11 @@ DiskFacts OwnDisk::show(const std::string& path) const {
   const std::string name = kernel_name_of(facts.path);
   if (name.empty()) return facts;
   const bool is_chosen = own && own->name == name;
-  static_cast<DiskLabel&>(facts) = read_device(name).label;
+  const BlockDevice device = read_device(name);
+  static_cast<DiskLabel&>(facts) = device.label;
+  facts.is_older = name != attached_ && is_older(device);
   facts.owner = read_owners()[facts.file_system];
-  facts.is_proven = !is_foreign_label(known_, facts) &&
+  facts.is_proven = !facts.is_older && !is_foreign_label(known_, facts) &&
                     (is_chosen || (!known_.seal.empty() && facts.digest == known_.seal));
   return facts;
 }

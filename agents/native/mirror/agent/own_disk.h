@@ -43,6 +43,7 @@ class OwnDisk {
   /// With their labels: the free devices that have the same kind and serial number.
   static std::vector<BlockDevice> read_alike(const std::string& kind, const std::string& serial);
   DiskChoice choose() const;
+  bool is_older(const BlockDevice& device) const;
   std::string name_for(const BlockDevice& device) const;
   base::Result<void> use(const BlockDevice& device, bool has_twin);
 

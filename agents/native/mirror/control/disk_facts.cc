@@ -15,6 +15,7 @@ constexpr auto kFactsFields = std::to_array<model::WordField<DiskFacts>>({
     {.name = "owner", .text = &DiskFacts::owner},
     {.name = "first-name", .text = &DiskFacts::first_name},
     {.name = "proven", .flag = &DiskFacts::is_proven},
+    {.name = "older", .flag = &DiskFacts::is_older},
     {.name = "file-system", .text = &DiskFacts::file_system},
     {.name = "volume-name", .text = &DiskFacts::volume_name},
     {.name = "last-directory", .text = &DiskFacts::last_directory},

@@ -16,6 +16,7 @@ struct DiskFacts : DiskLabel {
   std::string first_name{};  ///< see DiskRecord
   /// It is the disk that the agent uses, or has the contents of the last clean stop.
   bool is_proven = false;
+  bool is_older = false;  ///< it lacks writes that this node has seen on its copy
 };
 
 std::string to_text(const DiskFacts& facts);

@@ -23,6 +23,7 @@ constexpr std::int64_t kEnoughPercent = 12;
 Decision Copy::step(const Observation& seen, const Limits& limits, Request request) {
   if (request == Request::kPromote) promoting_until_ = seen.now + kPromotionLasts;
   if (request == Request::kPause) repairs_.pause(seen.now);
+  if (request == Request::kPause) rollback_.prepare_stop(seen.now);
   if (request == Request::kRelease) repairs_.release();
   if (request == Request::kConsent) consent(seen);
   if (request == Request::kDiscard) rollback_.discard();
@@ -35,7 +36,9 @@ Decision Copy::step(const Observation& seen, const Limits& limits, Request reque
                                    .may_connect = rollback_.finding() == Rollback::kNone &&
                                                   running_.elapsed() >= kComparisonTime,
                                    .has_gone_back = rollback_.has_gone_back(),
-                                   .needs_invalidation = rollback_.needs_invalidation()};
+                                   .needs_invalidation = rollback_.needs_invalidation(),
+                                   .is_link_unfit = link_.drops_large_packets(),
+                                   .write_wait = writes_.waiting_time()};
   Decision decision{.state = state_of(seen),
                     .report = report_of(seen),
                     .message = message_of(seen),
@@ -46,7 +49,8 @@ Decision Copy::step(const Observation& seen, const Limits& limits, Request reque
                     .answer = answer_to(seen, request),
                     .question = witness_rule_.question(),
                     .count = rollback_.wanted_count(),
-                    .rollback = rollback_.finding()};
+                    .rollback = rollback_.finding(),
+                    .wants_link_test = link_.wants_test()};
   if (decision.job == Job::kNone && stall_.is_steady() &&
       verification_.take_turn(seen, limits.verify_days)) {
     decision.job = Job::kVerify;
@@ -73,6 +77,8 @@ void Copy::consent(const Observation& seen) {
 void Copy::observe(const Observation& seen) {
   const DrbdState& drbd = seen.drbd;
   stall_.observe(seen.activity, seen.now);
+  writes_.observe(seen);
+  link_.observe(seen, writes_);
   verification_.observe(seen, is_held(seen.now));
   has_consent_ = has_consent_ && !drbd.is_linked();
   rollback_.observe(seen, has_consent_);
@@ -165,6 +171,7 @@ PeerMessage Copy::message_of(const Observation& seen) const {
   const DrbdState& drbd = seen.drbd;
   PeerMessage message = window_rule_.message();
   message.is_linked = drbd.is_linked();
+  message.is_connecting = drbd.link == Link::kConnecting;
   message.is_primary = drbd.is_primary;
   // DRBD's flag alone must not keep a peer from serving that is known to have the newer data.
   const bool is_superseded =
@@ -202,6 +209,9 @@ model::MirrorReport Copy::report_of(const Observation& seen) {
       .is_half_copied = drbd.disk == DiskState::kInconsistent && drbd.link != Link::kSyncTarget,
       .has_split_brain = has_split_brain(seen),
       .is_stalled = stall_.is_stalled(),
+      .writes_hang = writes_.do_writes_hang() && !stall_.has_hitch(),
+      .is_frozen = writes_.is_frozen(),
+      .link_fault = std::string(link_.fault()),
       .verified_at = record().verified};
   const auto limit = seen.witness.is_used ? std::nullopt : window_rule_.wait_limit(seen.cluster);
   if (limit && report.writes_wait) report.wait_limit = limit->count();
@@ -244,7 +254,7 @@ Answer Copy::answer_to(const Observation& seen, Request request) const {
     case Request::kDiscard:
       return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kWait;
     case Request::kPause:
-      return seen.is_job_running ? Answer::kWait : Answer::kYes;
+      return seen.is_job_running || rollback_.delays_stop(seen) ? Answer::kWait : Answer::kYes;
     case Request::kNone:
     case Request::kRelease:
       break;

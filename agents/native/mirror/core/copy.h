@@ -3,12 +3,14 @@
 #include <cstdint>
 #include <string>
 
+#include "agents/native/mirror/core/link_check.h"
 #include "agents/native/mirror/core/repairs.h"
 #include "agents/native/mirror/core/rollback.h"
 #include "agents/native/mirror/core/stall.h"
 #include "agents/native/mirror/core/verification.h"
 #include "agents/native/mirror/core/window_rule.h"
 #include "agents/native/mirror/core/witness_rule.h"
+#include "agents/native/mirror/core/write_watch.h"
 #include "lib/model/mirror_report.h"
 
 namespace systole::mirror {
@@ -46,6 +48,7 @@ struct Decision {
   GuardQuestion question = GuardQuestion::kNone;  ///< for the next observation
   std::optional<WriteCount> count{};              ///< to be stored
   Rollback rollback = Rollback::kNone;
+  bool wants_link_test = false;
 };
 
 /// All decisions about the copy of a mirror on this node.
@@ -83,6 +86,8 @@ class Copy {
   RollbackDetector rollback_;
   Repairs repairs_;
   StallDetector stall_;
+  WriteWatch writes_;
+  LinkCheck link_;
   Verification verification_;
 
   Milliseconds promoting_until_{};

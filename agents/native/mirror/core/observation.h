@@ -57,6 +57,18 @@ struct DiskActivity {
   bool has_pending_writes = false;
 };
 
+/// The writes to the DRBD device, and the watcher's own use of the file system on it.
+struct WriteActivity {
+  std::uint64_t completed = 0;  ///< changes when writes complete
+  bool has_pending_writes = false;
+  bool is_probe_entering = false;  ///< it waits for the file system to let a writer in
+  bool is_probe_writing = false;   ///< it waits for a synced write
+  std::uint64_t probes = 0;        ///< of both kinds that have ended
+};
+
+/// How the peer's address has answered pings.
+enum class LinkTest : std::uint8_t { kNone, kPasses, kDropsLarge, kSilent };
+
 struct FileSystemState {
   std::int64_t free_percent = 100;
   bool has_errors = false;
@@ -82,6 +94,8 @@ struct Observation {
   DrbdEvents events{};
   ClusterFacts cluster{};
   DiskActivity activity{};
+  WriteActivity writing{};
+  LinkTest link_test = LinkTest::kNone;          ///< if a test has ended since the last observation
   std::optional<FileSystemState> file_system{};  ///< nothing unless it is mounted here
   bool is_job_running = false;
   bool was_invalidated = false;  ///< Job::kInvalidate has succeeded since the last observation

@@ -14,6 +14,7 @@ constexpr auto kMessageFields = std::to_array<model::WordField<PeerMessage>>({
     {.name = "confirms", .text = &PeerMessage::confirms},
     {.name = "yields-to", .text = &PeerMessage::yields_to},
     {.name = "linked", .flag = &PeerMessage::is_linked},
+    {.name = "connecting", .flag = &PeerMessage::is_connecting},
     {.name = "primary", .flag = &PeerMessage::is_primary},
     {.name = "asks", .flag = &PeerMessage::asks},
     {.name = "alone", .flag = &PeerMessage::is_alone},

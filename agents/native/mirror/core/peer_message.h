@@ -23,6 +23,7 @@ struct PeerMessage {
   std::string yields_to{};
 
   bool is_linked = false;
+  bool is_connecting = false;
   bool is_primary = false;
   bool asks = false;      ///< it wants to write alone
   bool is_alone = false;  ///< it may write alone, and perhaps has

@@ -9,6 +9,7 @@ namespace {
 constexpr Seconds kFirstAttach{5};
 /// DRBD's handler needs far less than this to pass a permission on.
 constexpr Seconds kHandlerTime{15};
+constexpr Seconds kWaitOnUnfitLink{3};
 /// A command that has died must not stop the repairs for good.
 constexpr Seconds kLongestRepairPause{120};
 /// After the second broken resync in a row. Each further one adds as much, up to the longest.
@@ -62,6 +63,16 @@ Job Repairs::repair_rollback(const Observation& seen, const Findings& findings) 
   return is_due ? Job::kInvalidate : Job::kNone;
 }
 
+/// DRBD would give up only after 18 s, and would then connect again.
+Job Repairs::avoid_link(const Observation& seen, const Findings& findings) {
+  const DrbdState& drbd = seen.drbd;
+  const bool must_leave =
+      drbd.is_linked()
+          ? !drbd.is_in_sync() || findings.write_wait >= kWaitOnUnfitLink
+          : drbd.link != Link::kStandAlone && findings.may_write_alone && !drbd.is_suspended;
+  return must_leave && disconnecting_.take_turn(seen.now) ? Job::kDisconnect : Job::kNone;
+}
+
 Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   const DrbdState& drbd = seen.drbd;
   const std::optional<PeerMessage>& peer = seen.cluster.peer;
@@ -84,6 +95,11 @@ Job Repairs::next_job(const Observation& seen, const Findings& findings) {
   }
   if (seen.cluster.is_in_maintenance) return Job::kNone;
   if (drbd.disk == DiskState::kDiskless) return repair_disk(seen);
+  // A primary without a current disk needs its peer, and a lost handler needs a new connection.
+  if (findings.is_link_unfit && drbd.is_primary && drbd.is_up_to_date() &&
+      needlessly_suspended_.elapsed() < kHandlerTime) {
+    return avoid_link(seen, findings);
+  }
   if (broken_resyncs_.wants_pause(seen.now) && findings.may_write_alone && !drbd.is_linked() &&
       !drbd.is_suspended) {
     const bool is_due = drbd.link != Link::kStandAlone && disconnecting_.take_turn(seen.now);

@@ -34,8 +34,8 @@ class Backoff {
   Milliseconds next_{};
 };
 
-/// A link that passes pings but no data stops all writes for 18 s after each connection. A primary
-/// whose resync keeps breaking therefore stays disconnected for a while.
+/// A connection that carries no data stops all writes for 18 s, and LinkCheck cannot see every
+/// cause. A primary whose resync keeps breaking therefore stays disconnected for a while.
 class BrokenResyncs {
  public:
   void observe(const Observation& seen);
@@ -59,6 +59,8 @@ class Repairs {
     bool may_connect = true;
     bool has_gone_back = false;
     bool needs_invalidation = false;
+    bool is_link_unfit = false;  ///< it drops large packets
+    Milliseconds write_wait{};
   };
 
   Job next_job(const Observation& seen, const Findings& findings);
@@ -73,6 +75,7 @@ class Repairs {
 
  private:
   Job repair_disk(const Observation& seen);
+  Job avoid_link(const Observation& seen, const Findings& findings);
   Job repair_rollback(const Observation& seen, const Findings& findings);
 
   Backoff connecting_{Seconds(1), Seconds(20)};

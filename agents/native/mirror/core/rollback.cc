@@ -1,12 +1,14 @@
 #include "agents/native/mirror/core/rollback.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace systole::mirror {
 namespace {
 
 /// A snapshot is noticed if the machine has run for about this long after the next write.
 constexpr Seconds kCountInterval{10};
+constexpr Seconds kLongestStopDelay{1};
 
 }  // namespace
 
@@ -27,6 +29,18 @@ void RollbackDetector::observe(const Observation& seen, bool has_consent) {
   }
 }
 
+void RollbackDetector::prepare_stop(Milliseconds now) {
+  // The agent repeats its request while it waits.
+  if (stop_prepared_at_ && now < *stop_prepared_at_ + kCountInterval) return;
+  stop_prepared_at_ = now;
+  must_count_ = true;
+}
+
+bool RollbackDetector::delays_stop(const Observation& seen) const {
+  return stop_prepared_at_ && seen.now < *stop_prepared_at_ + kLongestStopDelay && wanted_ &&
+         seen.counts.own && seen.counts.own->count < stop_count_;
+}
+
 Rollback RollbackDetector::compare(const Observation& seen, bool has_consent) const {
   const std::optional<WriteCount>& own = seen.counts.own;
   if (!own || !peer_) return Rollback::kNone;
@@ -40,11 +54,20 @@ Rollback RollbackDetector::compare(const Observation& seen, bool has_consent) co
 }
 
 void RollbackDetector::count(const Observation& seen) {
+  const bool must_count = std::exchange(must_count_, false);
+  // The peer's last count can arrive after its DRBD has stopped.
+  if (wanted_ && peer_ && wanted_->peer_id == peer_->id) wanted_->peer_count = peer_->count;
   if (!seen.drbd.is_linked() || !seen.drbd.is_in_sync()) return;
   if (!wanted_) wanted_ = WriteCount{.id = run_id_, .count = 0};
   if (!seen.counts.peer) return;
   wanted_->peer_id = seen.counts.peer->id;
   wanted_->peer_count = seen.counts.peer->count;
+  if (must_count) stop_count_ = wanted_->count.value_or(0) + 1;
+  // The wish must last, because the watcher skips one while it stores another.
+  if (wanted_->count < stop_count_) {
+    wanted_->count = stop_count_;
+    return;
+  }
   // An idle mirror must not cause writes to the system disk.
   if (seen.now < next_count_ || seen.activity.writes == counted_writes_) return;
   counted_writes_ = seen.activity.writes;

@@ -27,6 +27,12 @@ class RollbackDetector {
   /// A person gives this copy up. That has an effect only while there is a finding.
   void discard() { is_discarded_ = finding_ != Rollback::kNone; }
 
+  /// The copy may be about to stop. The count then rises at once, so that the peer can tell every
+  /// earlier snapshot.
+  void prepare_stop(Milliseconds now);
+  /// That count is on its way to the disk. A disk that fails delays the stop only briefly.
+  bool delays_stop(const Observation& seen) const;
+
   Rollback finding() const { return finding_; }
   /// The copy must not be promoted.
   bool has_gone_back() const { return finding_ >= Rollback::kOwn; }
@@ -49,6 +55,9 @@ class RollbackDetector {
   std::optional<WriteCount> peer_;  ///< the last that the peer has published
   std::uint64_t counted_writes_ = 0;
   Milliseconds next_count_{};
+  std::optional<Milliseconds> stop_prepared_at_;
+  bool must_count_ = false;
+  std::int64_t stop_count_ = 0;  ///< the count that was wanted for the last stop
 };
 
 }  // namespace systole::mirror

@@ -17,12 +17,16 @@ void StallDetector::observe(const DiskActivity& activity, Milliseconds now) {
   reading_.track(activity.is_probe_pending && !has_read && !has_written, now);
   // A full thin pool still answers reads.
   writing_.track(activity.has_pending_writes && !has_written, now);
-  working_.track(time_without_progress() < kHitch, now);
+  working_.track(!has_hitch(), now);
   last_ = activity;
 }
 
 Milliseconds StallDetector::time_without_progress() const {
   return std::max(reading_.elapsed(), writing_.elapsed());
+}
+
+bool StallDetector::has_hitch() const {
+  return time_without_progress() >= kHitch;
 }
 
 bool StallDetector::is_stalled() const {

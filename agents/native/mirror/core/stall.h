@@ -11,6 +11,8 @@ class StallDetector {
   void observe(const DiskActivity& activity, Milliseconds now);
 
   Milliseconds time_without_progress() const;
+  /// It has completed nothing for some seconds, which is no alarm yet.
+  bool has_hitch() const;
   bool is_stalled() const;
   /// It has had no hitch for a while. Two disks on one storage system recover at different times,
   /// and the first must not be taken for the better one.

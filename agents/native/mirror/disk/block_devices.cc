@@ -54,11 +54,6 @@ bool is_on_drbd(const std::string& name) {
          std::ranges::any_of(entries_of(sysfs_folder(name) / "slaves"), is_on_drbd);
 }
 
-std::string device_node(std::string name) {
-  std::ranges::replace(name, '!', '/');
-  return "/dev/" + name;
-}
-
 std::string serial_of(const fs::path& disk) {
   for (const char* file : {"dm/uuid", "md/uuid", "loop/backing_file", "wwid", "device/wwid",
                            "serial", "device/serial", "device/vpd_pg80"}) {
@@ -143,6 +138,11 @@ DiskLabel await_label(const LabelReader& reader, std::chrono::steady_clock::time
 
 }  // namespace
 
+std::string device_node(std::string name) {
+  std::ranges::replace(name, '!', '/');
+  return "/dev/" + name;
+}
+
 std::string kernel_name_of(const std::string& path) {
   struct stat status {};
   if (stat(path.c_str(), &status) != 0 || !S_ISBLK(status.st_mode)) return "";
@@ -155,6 +155,24 @@ std::string kernel_name_of(const std::string& path) {
 std::string backing_disk(std::int64_t minor) {
   const std::vector<std::string> names = entries_of(base::cat("/sys/block/drbd", minor, "/slaves"));
   return names.empty() ? "" : names.front();
+}
+
+BlockCounters read_counters(const std::string& name) {
+  const auto numbers_in = [&](std::string_view file) {
+    const std::string text = sysfs_value(base::cat("/sys/class/block/", name, "/", file));
+    const std::vector<std::string_view> words = base::split(text, " ");
+    std::array<std::uint64_t, 17> numbers{};
+    for (std::size_t i = 0; i < std::min(words.size(), numbers.size()); ++i)
+      numbers.at(i) = base::parse_integer<std::uint64_t>(words[i]).value_or(0);
+    return numbers;
+  };
+  // The kernel's Documentation/block/stat.rst has the columns. Pending discards count as writes.
+  const auto stat = numbers_in("stat");
+  return {.reads = stat[0],
+          .writes = stat[4] + stat[11] + stat[15],
+          .written_sectors = stat[6],
+          .write_milliseconds = stat[7] + stat[14],
+          .has_pending_writes = numbers_in("inflight")[1] > 0};
 }
 
 BlockDevice describe_device(const std::string& name) {

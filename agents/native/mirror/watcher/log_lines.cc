@@ -56,6 +56,14 @@ void log_changes(std::string_view mirror, const Decision& before, const Decision
   if (before.report.is_stalled != after.report.is_stalled) {
     notice(after.report.is_stalled ? "the disk completes no request" : "the disk works again");
   }
+  if (before.report.writes_hang != after.report.writes_hang)
+    notice(after.report.writes_hang ? "no write completes" : "writes no longer hang");
+  if (before.report.is_frozen != after.report.is_frozen)
+    notice(after.report.is_frozen ? "the file system is frozen" : "the file system is thawed");
+  if (before.report.link_fault != after.report.link_fault) {
+    notice("the fault of the link to the other copy is: ",
+           after.report.link_fault.empty() ? "none" : after.report.link_fault);
+  }
   if (!before.wants_fencing && after.wants_fencing) {
     base::log(base::LogLevel::kError, mirror,
               ": the disk has stalled for longer than stall_limit; asking the cluster to fence "

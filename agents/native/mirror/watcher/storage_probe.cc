@@ -12,7 +12,6 @@
 
 #include "agents/native/mirror/disk/block_devices.h"
 #include "lib/base/strings.h"
-#include "lib/mounts/mount_table.h"
 #include "lib/process/file.h"
 #include "lib/process/unique_fd.h"
 
@@ -23,17 +22,6 @@ constexpr Seconds kReadInterval{2};
 constexpr Seconds kFileSystemInterval{5};
 constexpr unsigned kDrbdMajor = 147;
 constexpr std::size_t kBlockSize = 4096;
-
-/// The numbers in a file of sysfs, with zeros for those that it lacks.
-std::array<std::uint64_t, 17> numbers_in(const std::string& path) {
-  const std::string text = process::read_file(path).value_or("");
-  const std::vector<std::string_view> words = base::split(text, " \n");
-  std::array<std::uint64_t, 17> numbers{};
-  for (std::size_t i = 0; i < std::min(words.size(), numbers.size()); ++i) {
-    numbers.at(i) = base::parse_integer<std::uint64_t>(words[i]).value_or(0);
-  }
-  return numbers;
-}
 
 /// An error is an answer too; DRBD deals with those.
 void read_first_block(const std::string& disk) {
@@ -48,21 +36,28 @@ std::int64_t percent_of(std::uint64_t part, std::uint64_t whole) {
 
 /// This opens nothing in the file system, because an unmount kills the processes that have.
 std::optional<FileSystemState> inspect_file_system(std::int64_t minor) {
+  const std::optional<mounts::Mount> mount = find_drbd_mount(minor);
+  struct statvfs usage {};
+  if (!mount || statvfs(mount->target.c_str(), &usage) != 0) return std::nullopt;
+  const std::string errors =
+      process::read_file(base::cat("/sys/fs/ext4/drbd", minor, "/errors_count")).value_or("");
+  // As in df, the blocks that are reserved for root do not count.
+  const std::uint64_t usable = usage.f_blocks - usage.f_bfree + usage.f_bavail;
+  return FileSystemState{
+      std::min(percent_of(usage.f_bavail, usable), percent_of(usage.f_favail, usage.f_files)),
+      base::parse_integer<std::uint64_t>(base::trim(errors)) > 0U};
+}
+
+}  // namespace
+
+std::optional<mounts::Mount> find_drbd_mount(std::int64_t minor) {
   const process::UniqueFd file(open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC));
   const auto table = mounts::read_table(file.get(), "mountinfo", mounts::BadLines::kSkip);
   if (!table) return std::nullopt;
   const auto mount = std::ranges::find(*table, makedev(kDrbdMajor, static_cast<unsigned>(minor)),
                                        &mounts::Mount::number);
-  struct statvfs usage {};
-  if (mount == table->end() || statvfs(mount->target.c_str(), &usage) != 0) return std::nullopt;
-  // As in df, the blocks that are reserved for root do not count.
-  const std::uint64_t usable = usage.f_blocks - usage.f_bfree + usage.f_bavail;
-  return FileSystemState{
-      std::min(percent_of(usage.f_bavail, usable), percent_of(usage.f_favail, usage.f_files)),
-      numbers_in(base::cat("/sys/fs/ext4/drbd", minor, "/errors_count"))[0] > 0};
+  return mount == table->end() ? std::nullopt : std::optional(*mount);
 }
-
-}  // namespace
 
 struct StorageProbe::Shared {
   std::atomic<bool> is_reading = false;
@@ -95,13 +90,12 @@ StorageProbe::StorageProbe(std::int64_t minor)
 DiskActivity StorageProbe::activity() const {
   const std::string disk = backing_disk(minor_);
   if (disk.empty()) return {};
-  // The kernel's Documentation/block/stat.rst has the columns. Pending discards count as writes.
-  const auto completed = numbers_in("/sys/class/block/" + disk + "/stat");
+  const BlockCounters counters = read_counters(disk);
   return {.is_probe_pending = shared_->is_reading,
           .probes = shared_->reads,
-          .reads = completed[0],
-          .writes = completed[4] + completed[11] + completed[15],
-          .has_pending_writes = numbers_in("/sys/class/block/" + disk + "/inflight")[1] > 0};
+          .reads = counters.reads,
+          .writes = counters.writes,
+          .has_pending_writes = counters.has_pending_writes};
 }
 
 std::optional<FileSystemState> StorageProbe::file_system() const {

@@ -5,8 +5,12 @@
 #include <optional>
 
 #include "agents/native/mirror/core/observation.h"
+#include "lib/mounts/mount_table.h"
 
 namespace systole::mirror {
+
+/// The first mount of a DRBD device. This touches no file system.
+std::optional<mounts::Mount> find_drbd_mount(std::int64_t minor);
 
 /// Looks at the disk below a DRBD device, and at the file system above it. Each has a thread of its
 /// own, because these calls do not return while a disk stalls. The threads end with the process.

@@ -16,11 +16,14 @@
 #include "agents/native/mirror/watcher/count_exchange.h"
 #include "agents/native/mirror/watcher/disk_follower.h"
 #include "agents/native/mirror/watcher/event_feed.h"
+#include "agents/native/mirror/watcher/journal_follower.h"
+#include "agents/native/mirror/watcher/link_probe.h"
 #include "agents/native/mirror/watcher/log_lines.h"
 #include "agents/native/mirror/watcher/publisher.h"
 #include "agents/native/mirror/watcher/storage_probe.h"
 #include "agents/native/mirror/watcher/tuner.h"
 #include "agents/native/mirror/watcher/tunnel_follower.h"
+#include "agents/native/mirror/watcher/write_probe.h"
 #include "lib/base/log.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/daemon/process_setup.h"
@@ -84,6 +87,8 @@ class Watcher {
         events_(loop, mirror_, [this] { step(); }),
         counts_(mirror_, settings_.peer),
         probe_(settings_.minor.value_or(0)),
+        writes_(settings_.minor.value_or(0)),
+        link_(mirror_, settings_.peer),
         disk_(loop, mirror_, settings_.peer),
         tuner_(loop, mirror_, settings_),
         tunnel_(loop, mirror_, settings_.node),
@@ -92,6 +97,7 @@ class Watcher {
              {.changed = [this](const xml::Document& cib,
                                 xml::Element patch) { on_cib(cib.root(), patch); },
               .lost = [this](const base::Error&) { on_cluster_lost(); }}) {
+    follow_journal(mirror_, settings_.minor.value_or(0));
     cib_.start();
     tick();
   }
@@ -120,6 +126,8 @@ class Watcher {
     disk_.set_peer_disk(read_peer_disk(cib, mirror_, settings_));
     tuner_.read_peer(cib);
     const ClusterFacts facts = read_cluster(cib, mirror_, settings_, fencing_);
+    // Its node may leave before the next exchange of the counts.
+    has_peer_just_stopped_ = facts.peer != cluster_.peer && facts.peer && facts.peer->has_stopped;
     if (std::exchange(cluster_, facts) != facts) step();
   }
 
@@ -147,7 +155,8 @@ class Watcher {
   base::Result<std::optional<Observation>> observe(Request request) {
     const WriteCounts counts =
         counts_.observe(time_since_boot(), cluster_.peer_node == PeerNode::kOnline,
-                        request == Request::kConnect || request == Request::kPromote);
+                        request == Request::kConnect || request == Request::kPromote ||
+                            std::exchange(has_peer_just_stopped_, false));
     const WitnessFacts witness = ask_guard();
     const DrbdEvents events = events_.collect();
     const auto drbd = read_drbd(settings_.minor.value_or(0));
@@ -165,6 +174,8 @@ class Watcher {
                                      .events = events,
                                      .cluster = cluster_,
                                      .activity = probe_.activity(),
+                                     .writing = writes_.activity(),
+                                     .link_test = link_.take_result(),
                                      .file_system = probe_.file_system(),
                                      .is_job_running = runner_.running() > 0,
                                      .was_invalidated = std::exchange(was_invalidated_, false),
@@ -193,6 +204,9 @@ class Watcher {
     disk_.complete(decision.report);
     tuner_.follow(*seen, copy_.is_held(seen->now));
     tuner_.complete(decision.report);
+    writes_.complete(decision.report);
+    link_.complete(decision.report);
+    link_.set_wanted(decision.wants_link_test);
     log_changes(mirror_, last_, decision);
     publish(decision, seen->now);
     counts_.store(decision.count);
@@ -257,11 +271,14 @@ class Watcher {
   bool is_published_ = false;
   bool owns_terminate_ = false;
   bool was_invalidated_ = false;
+  bool has_peer_just_stopped_ = false;
 
   EventFeed events_;
   witness::BoardReader board_;
   CountExchange counts_;
   StorageProbe probe_;
+  WriteProbe writes_;
+  LinkProbe link_;
   DiskFollower disk_;
   Tuner tuner_;
   TunnelFollower tunnel_;

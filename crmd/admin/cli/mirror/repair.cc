@@ -10,6 +10,7 @@
 #include "crmd/admin/mirrors/configured.h"
 #include "crmd/admin/mirrors/disk.h"
 #include "crmd/admin/mirrors/drbd.h"
+#include "crmd/admin/mirrors/generations.h"
 #include "crmd/admin/mirrors/link.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
@@ -121,6 +122,11 @@ class Repair {
   }
 
   void add_objections(std::vector<std::string>& objections) const {
+    if (way_ == Way::kTakeBack && disk_.facts.is_older) {
+      objections.push_back(base::cat(disk_.title,
+                                     " has gone back in time, and the writes that it "
+                                     "lacks would be lost; bring the other copy back first"));
+    }
     if (way_ != Way::kRefill || !disk_.facts.has_own_writes) return;
     objections.push_back(
         base::cat(disk_.title, " may have writes that ", keeper_->name(), " lacks"));
@@ -198,6 +204,15 @@ class Repair {
     if (!done) return done;
     done = mirrors::await_connection(target_, name_);
     if (done || !is_refused_by_current_keeper()) return done;
+    const auto lost = mirrors::read_generations(target_, name_);
+    const auto kept = lost ? mirrors::read_generations(*keeper_, name_) : lost;
+    if (!kept) return kept.error();
+    if (!mirrors::are_unrelated(*lost, *kept)) {
+      return {base::Errc::kUnreachable,
+              base::cat("DRBD refuses to connect, but not because of the data, so the copy on ",
+                        target_.name(), " is unchanged. Read dmesg, and compare ",
+                        mirrors::resource_path(name_), " on both nodes")};
+    }
     // DRBD cannot discard the changes of a copy that is too old to have a common generation.
     static_cast<void>(mirrors::drbdadm(target_, name_, {"disconnect"}));
     done = mirrors::tell_about_disk(target_, {"invalidate", name_});
@@ -281,7 +296,8 @@ class Repair {
     if (!disk_.is_copy_of(file_system(source))) return Way::kNew;
     if (is_usual) return Way::kAttach;
     // DRBD takes a snapshot for current if the copies have not parted since it was made.
-    const bool can_refill = source && keeper_state_.role == "Primary";
+    const bool can_refill = source && (keeper_state_.role == "Primary" ||
+                                       (disk_.facts.is_older && keeper_state_.disk == "UpToDate"));
     return can_refill && !disk_.facts.is_proven ? Way::kRefill : Way::kTakeBack;
   }
 

@@ -154,6 +154,11 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
     if (is_empty) mount.notes["filled-from"] = setup->sides[0].node->name();
   }
   object_to_outward_links(setup->outward_links, work);
+  for (const mirrors::MirrorSide& side : setup->sides) {
+    if (const std::string driver = mirrors::untested_driver(*side.node); !driver.empty())
+      work.objections.insert(base::cat("mirrors are not tested with DRBD ", driver, ", which ",
+                                       side.node->name(), " has"));
+  }
   if (setup->has_one_copy) {
     const mirrors::Disk& copy = setup->sides[0].disk;
     work.objections.insert(

@@ -120,6 +120,8 @@ std::map<std::string_view, Change> causes() {
        }},
       {"mirror-writes-wait", copy({.peer = "b", .writes_wait = true})},
       {"mirror-stalled", copy({.is_stalled = true})},
+      {"mirror-writes-blocked", copy({.is_frozen = true})},
+      {"mirror-link-unfit", copy({.link_fault = std::string(model::link_fault::kPort)})},
       {"mirror-needs-consent", copy({.peer = "b", .needs_consent = true})},
       {"mirror-split-brain", copy({.has_split_brain = true})},
       {"mirror-not-current", copy({}, "diskless")},

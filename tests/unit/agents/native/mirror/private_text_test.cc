@@ -58,6 +58,15 @@ TEST(ResourceText, FindsANode_WithOrWithoutItsDomain) {
   EXPECT_EQ(disk_in(sites, "db"), "");
 }
 
+TEST(ResourceText, HasTheEndpointOfEachNode) {
+  const std::string_view text =
+      "on a { address 192.0.2.1:7789; } on b { address ipv6 [fd00::2]:7790; }";
+  EXPECT_EQ(endpoint_in(text, "a").address, "192.0.2.1");
+  EXPECT_EQ(endpoint_in(text, "b").address, "fd00::2");
+  EXPECT_EQ(endpoint_in(text, "b").port, 7790);
+  EXPECT_EQ(endpoint_in(text, "c").address, "");
+}
+
 TEST(CommonSettings, AreCopiedOnce_UnlessTheMirrorHasItsOwn) {
   const std::string_view shared =
       "global { }\r\ncommon {\r\n net { tcp-cork yes; max-buffers 8000; # sndbuf-size 0;\r\n }\r\n"

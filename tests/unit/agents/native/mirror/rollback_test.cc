@@ -57,6 +57,25 @@ TEST_F(Snapshots, ACopyThatHasGoneBackGetsAllData) {
   EXPECT_EQ(primary.last.rollback, Rollback::kNone);
 }
 
+TEST_F(Snapshots, OneFromJustBeforeACleanStopIsNoticed) {
+  const std::optional<WriteCount> saved = standby.seen.counts.own;
+  EXPECT_EQ(standby.step(Request::kPause), Answer::kWait);
+  EXPECT_EQ(standby.step(Request::kPause), Answer::kYes);
+  restart(standby);
+  pass(2);
+  EXPECT_EQ(standby.last.rollback, Rollback::kNone);
+  standby.seen.counts.own = saved;
+  pass(2);
+  EXPECT_EQ(standby.last.rollback, Rollback::kOwn);
+}
+
+TEST_F(Snapshots, AnUnwritableCountDoesNotPreventAStop) {
+  standby.can_store_count = false;
+  EXPECT_EQ(standby.step(Request::kPause), Answer::kWait);
+  pass(1);
+  EXPECT_EQ(standby.step(Request::kPause), Answer::kYes);
+}
+
 TEST_F(Snapshots, AMachineThatResumesWithItsMemoryDisconnectsFirst) {
   const Side saved = standby;
   write_for(20);

@@ -199,10 +199,11 @@ Programs all_programs() {
   all["nproc"] = [](const Process& process) {
     return printed(process.host.memory.contains("one processor") ? "1" : "2");
   };
+  all["modinfo"] = [](const Process& process) { return printed(process.host.recall("driver")); };
   all["stat"] = [](const Process&) { return printed("@2"); };
   all["realpath"] = [](const Process& process) { return printed(process.argv.back() + "\n"); };
-  for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
-                           "dpkg-query", "date"}) {
+  for (const char* name :
+       {"test", "sync", "modprobe", "udevadm", "du", "df", "cmp", "dpkg-query", "date"}) {
     all[name] = [](const Process&) { return printed(); };
   }
   all["systemd-detect-virt"] = [](const Process& process) {

@@ -55,7 +55,9 @@ JobResult fake_drbdadm(const Process& process) {
   } else if (process.has("resize")) {
     replicate(process, "mirror size", usable);
   } else if (process.has("--discard-my-data")) {
-    memory.erase("split");
+    if (!memory.contains("refuses")) memory.erase("split");
+  } else if (process.has("get-gi")) {
+    return printed(process.host.recall("generations"));
   }
   return printed();
 }
@@ -121,6 +123,7 @@ JobResult fake_mirror_agent(const Process& process) {
   const Host& host = process.host;
   if (process.has("drbdadm")) return fake_drbdadm(process);
   if (process.has("tunnel")) return fake_tunnel(process);
+  if (process.has("invalidate")) process.host.memory.erase("split");
   if (!process.has("show")) return printed();
   if (host.memory.contains("disk facts")) return printed(host.recall("disk facts"));
   mirror::DiskFacts facts;

@@ -372,6 +372,25 @@ TEST_F(ServiceCommands, MirrorDiscardRefusesWhileTheLinkIsDown) {
   EXPECT_TRUE(run(cat("mirror discard web node2", kConsent)).says("its link is down"));
 }
 
+TEST_F(ServiceCommands, MirrorDiscardInvalidatesOnlyAnUnrelatedCopy) {
+  given(cat(kAddMirror, kConsent));
+  host("node2").memory["split"] = host("node2").memory["refuses"] = "yes";
+  host("node1").memory["generations"] = "A1:B0:C0:D0:1:1:1:0:0:1";
+  host("node2").memory["generations"] = "B0:0:C0:D0:1:0:0:0:0:0";
+  EXPECT_TRUE(run(cat("mirror discard web node2", kConsent)).says("not because of the data"));
+  EXPECT_TRUE(host("node2").memory.contains("split"));
+  host("node2").memory["generations"] = "E0:0:B0:F0:1:0:0:0:0:0";
+  given(cat("mirror discard web node2", kConsent));
+  EXPECT_FALSE(host("node2").memory.contains("split"));
+}
+
+TEST_F(ServiceCommands, MirrorObjectsToAnUntestedDriver) {
+  host("node1").memory["driver"] = "8.4.11\n";
+  host("node2").memory["driver"] = "8.4.12\n";
+  EXPECT_TRUE(run(cat(kAddMirror, kConsent)).says("not tested with DRBD 8.4.12, which node2 has"));
+  EXPECT_FALSE(host("node1").memory.contains("mirror size"));
+}
+
 TEST_F(ServiceCommands, MirrorConvert) {
   given(cat(kAddMirror, kConsent));
   for (const char* name : {"node1", "node2"}) {
