@@ -266,4 +266,6 @@ class WhatIfQuorumDevice(WhatIfTest):
         self.form_with(dummy("service"), location("service", "node1", 100))
         has_vote = "corosync-quorumtool -s | grep -Eq '^Total votes: +3'"
         self.until(lambda: all(node.succeeds(has_vote) for node in self.lab.nodes), "the device votes")
+        # The fencers report a missing vote while the nodes start, and withdraw that report up to two seconds late.
+        self.until(lambda: "has no vote" not in self.lab.nodes[0].run("cibadmin", "--query").stdout, "no report is left")
         self.assertEqual(self.check("node1 fails", self.lab.node("node1").kill, ["node2"]), {"service": "moves"})
