@@ -1,28 +1,22 @@
 #include "agents/native/mirror/watcher/tuning_run.h"
 
-#include <fcntl.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
-
-#include <algorithm>
 
 #include "agents/native/mirror/control/drbd_tools.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "agents/native/mirror/disk/block_devices.h"
 #include "agents/native/mirror/disk/discards.h"
+#include "agents/native/mirror/watcher/storage_probe.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/source.h"
-#include "lib/mounts/mount_table.h"
 #include "lib/netlink/links.h"
 #include "lib/netlink/routes.h"
 #include "lib/process/file.h"
-#include "lib/process/unique_fd.h"
 
 namespace systole::mirror {
 namespace {
 
 constexpr Seconds kSetupTimeout{60};
-constexpr unsigned kMajorOfDrbd = 147;
 
 std::optional<netlink::Link> card_towards(netlink::Socket& socket, std::string_view address) {
   const auto parsed = netlink::IpAddress::parse(address);
@@ -60,15 +54,6 @@ void describe_link(const std::string& peer, std::string_view address, Hardware& 
   if (mbit > 0) hardware.link_mbit = mbit;
 }
 
-std::string mount_point_of(std::int64_t minor) {
-  const process::UniqueFd file(open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC));
-  const auto table = mounts::read_table(file.get(), "mountinfo", mounts::BadLines::kSkip);
-  if (!table) return "";
-  const auto mount = std::ranges::find(*table, makedev(kMajorOfDrbd, static_cast<unsigned>(minor)),
-                                       &mounts::Mount::number);
-  return mount == table->end() ? "" : mount->target;
-}
-
 }  // namespace
 
 TuningResult tune_device(const std::string& mirror, std::int64_t minor, const std::string& peer) {
@@ -83,7 +68,7 @@ TuningResult tune_device(const std::string& mirror, std::int64_t minor, const st
                    .discards = read_discards(mirror, disk),
                    .largest_discard = largest_discard(disk)},
       .has_own_rates = has_own_rates(*configuration),
-      .mount_point = mount_point_of(minor)};
+      .mount_point = find_drbd_mount(minor).value_or(mounts::Mount()).target};
   describe_link(peer, shown_peer_address(*shown), result.hardware);
   for (const auto& command : tuning_commands(result.hardware, *configuration, *shown)) {
     if (const auto done = run_tool(command, kSetupTimeout); !done) {
