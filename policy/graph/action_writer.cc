@@ -4,6 +4,8 @@
 
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
+#include "lib/model/data_journal.h"
 #include "lib/model/failure_policy.h"
 #include "lib/model/optional_member.h"
 #include "policy/digest/digest.h"
@@ -22,6 +24,15 @@ constexpr model::Text kEventDriven = "event-driven";
 
 using model::GraphActionKind;
 using model::Text;
+
+bool mounts_for_data_journal(const Status& status, const Resource& rsc) {
+  const auto needs_it = [&](RscId id) {
+    return model::needs_data_journal(status.resource(id).agent.type);
+  };
+  return rsc.parent && status.resource(*rsc.parent).is_group() &&
+         model::traits_of(rsc.agent).is_mount_agent() &&
+         std::ranges::any_of(status.resource(*rsc.parent).children, needs_it);
+}
 
 GraphActionKind kind_of(const Action& action) {
   if (action.pseudo) return GraphActionKind::kPseudo;
@@ -281,6 +292,9 @@ class ActionWriter::Attributes {
     }
     if (is_optional_member(status_.resource(*action_.resource)))
       add(model::kOptionalParameter, "true");
+    if (action_.key.task == Task::kStart &&
+        mounts_for_data_journal(status_, status_.resource(*action_.resource)))
+      add(model::kDataJournalParameter, "true");
     for (const model::NameValue& entry : meta) {
       if (entry.name == "interval") {
         if (action_.key.interval_ms > 0) {

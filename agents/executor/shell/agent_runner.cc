@@ -15,6 +15,7 @@
 #include "agents/executor/shell/secrets.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/model/data_journal.h"
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
 #include "lib/ocf/init_script.h"
@@ -38,6 +39,17 @@ ocf::AgentName name_of(const Agent& agent) {
   return {.standard = agent.standard, .provider = agent.provider, .type = agent.type};
 }
 
+/// Only the agent gets the option. The recorded operation keeps the configured parameters.
+void add_data_journal(std::vector<std::pair<std::string, std::string>>& parameters) {
+  const auto find = [&](std::string_view name) {
+    return std::ranges::find_if(parameters, [&](const auto& each) { return each.first == name; });
+  };
+  if (find(model::kDataJournalParameter) == parameters.end()) return;
+  if (find("fstype") == parameters.end() || find("fstype")->second != "ext4") return;
+  if (find("options") == parameters.end()) parameters.emplace_back("options", "");
+  find("options")->second = model::with_data_journal(find("options")->second);
+}
+
 std::vector<std::string> environment_of(const StartAgent& start,
                                         const AgentRunnerSettings& settings) {
   if (start.agent.standard != "ocf") return ocf::plain_environment(settings.environment);
@@ -47,6 +59,7 @@ std::vector<std::string> environment_of(const StartAgent& start,
   for (const Parameter& each : start.operation.parameters) {
     request.parameters.emplace_back(each.name, each.value);
   }
+  add_data_journal(request.parameters);
   return ocf::ocf_environment(request, settings.environment);
 }
 

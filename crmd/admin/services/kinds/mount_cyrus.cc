@@ -4,19 +4,13 @@
 
 #include "crmd/admin/services/kind.h"
 #include "lib/base/strings.h"
-#include "lib/ocf/unit_name.h"
+#include "lib/model/data_journal.h"
 
 namespace systole::crmd::services {
 namespace {
 
 bool is_cyrus(const ocf::AgentName& agent) {
-  return ocf::unit_name(agent.type) == "cyrus-imapd.service";
-}
-
-std::string with_journal(const std::string& options) {
-  const auto is_mode = [](std::string_view option) { return option.starts_with("data="); };
-  if (std::ranges::any_of(base::split(options, ","), is_mode)) return options;
-  return base::cat(options, options.empty() ? "" : ",", "data=journal");
+  return model::needs_data_journal(agent.type);
 }
 
 /// The mounts with this type in a group that runs Cyrus.
@@ -42,14 +36,14 @@ void expect_journal_for_cyrus(std::vector<Wish>& wishes) {
     const auto type = wish.parameters.find("fstype");
     if (type != wish.parameters.end() && type->second == "ext4" &&
         wish.parameters.contains("options"))
-      wish.defaults["options"] = with_journal(wish.parameters.at("options"));
+      wish.defaults["options"] = model::with_data_journal(wish.parameters.at("options"));
   }
 }
 
 void add_journal_for_cyrus(xml::Element group) {
   for (const xml::Element mount : mounts_of_cyrus(group, "ext4")) {
     change::set_value(mount, change::kInstance, "options",
-                      with_journal(read_member(mount).parameter("options")));
+                      model::with_data_journal(read_member(mount).parameter("options")));
   }
 }
 

@@ -4,8 +4,7 @@
 
 #include "lib/xml/element.h"
 
-/// Cyrus extends an index and then raises the count in its header. Unless the file system keeps the
-/// order of these writes, a power cut can make the mailbox unreadable.
+/// See lib/model/data_journal.h. An option in the configuration also restarts a mount that runs.
 namespace systole::crmd::services {
 
 struct Takeover;
