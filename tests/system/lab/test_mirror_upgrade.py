@@ -4,9 +4,11 @@ import os
 import pathlib
 import shutil
 import unittest
+import uuid
 from xml.etree import ElementTree
 
 from tests.harness import lab as labs
+from tests.harness.capture import capturing
 from tests.harness.devices import witness
 from tests.harness.uml import image
 from tests.harness.uml.mirror_clients import Clients
@@ -110,24 +112,49 @@ class UpgradeFrom6WithWitness(UpgradeTest):
 
     has_witness = True
 
-    def test_every_row_survives_a_pulled_plug_halfway(self):
-        """Each node dies once while it serves, before the second one is upgraded."""
+    def pull_plug(self, node):
+        """The other node must take over."""
+        node.kill()
+        labs.wait_until(lambda: not self.clients.is_served(), SECONDS, "the service is down", 1)
+        self.clients.wait_for_commits()
+        self.assertIn("holder=", node.peer.ask(witness.REPORT))
+        node.start()
+        self.assert_whole()
+
+    def rows_on_network(self):
+        """Inserts rows on the serving node, and returns how many of them crossed the clients' network."""
+        mark = uuid.uuid4().hex
+        # The command crosses the switch too, so it must not contain the row.
+        sql = f"CREATE TABLE t{mark[:8]} AS SELECT '{mark[:16]}' || '{mark[16:]}' AS a FROM generate_series(1, 500); CHECKPOINT"
+        with capturing(self.site) as frames:
+            self.site.roles()[0].run("runuser", "-u", "postgres", "--", "psql", "--command", sql, timeout=SECONDS)
+        self.assertGreater(len(frames), 500 * len(mark))
+        return frames.count(mark.encode())
+
+    def test_every_row_survives_a_pulled_plug_during_each_change(self):
+        """The changes are the upgrade, the new settings and the encryption."""
         self.upgrade(self.standby)
         for node in (self.primary, self.standby):
             self.site.place(node)
-            node.kill()
-            labs.wait_until(lambda: not self.clients.is_served(), SECONDS, "the service is down", 1)
-            self.clients.wait_for_commits()
-            node.start()
-            self.assert_whole()
-        self.upgrade(self.primary)
-        victim = self.site.roles()[0]
-        victim.kill()
-        labs.wait_until(lambda: not self.clients.is_served(), SECONDS, "the service is down", 1)
+            self.pull_plug(node)
+
+        self.site.place(self.standby)
+        self.install(self.primary)
+        labs.wait_until(lambda: "c-plan-ahead" in self.primary.ask("drbdsetup show db"), SECONDS, "the tuning has begun", 0.1)
+        self.primary.kill()
         self.clients.wait_for_commits()
-        self.assertIn("holder=", victim.peer.ask(witness.REPORT))
-        victim.start()
+        self.primary.start()
         self.assert_whole()
+
+        self.assertGreater(self.rows_on_network(), 0)
+        serving = self.site.roles()[0]
+        serving.peer.run("systemd-run systole mirror link db --yes")
+        labs.wait_until(lambda: "systole7789" in serving.ask("ip link"), SECONDS, "the encryption has begun", 0.1)
+        self.pull_plug(serving)
+        self.systole(serving, "mirror link db --yes")
+        self.assertEqual(self.rows_on_network(), 0)
+        self.pull_plug(self.site.roles()[0])
+        self.assertEqual(self.rows_on_network(), 0)
 
 
 class UpgradeOfUnconvertedMirror(UpgradeTest):

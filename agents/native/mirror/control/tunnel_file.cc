@@ -62,8 +62,8 @@ std::string tunnel_path(std::string_view mirror) {
 }
 
 std::string to_text(const Tunnel& tunnel) {
-  std::string text = model::write_words<TunnelHead>(kTunnelVersion, kTunnelHeadFields,
-                                                    {tunnel.port, tunnel.is_used});
+  std::string text =
+      base::cat(kTunnelVersion, " port=", tunnel.port, tunnel.is_used ? " used" : "");
   for (const TunnelEnd& end : tunnel.ends)
     text += "\n" + model::write_words<TunnelEnd>(kTunnelEndWord, kTunnelEndFields, end);
   return text + "\n";
