@@ -157,6 +157,7 @@ put packaging/debian/systole.systole-guard.service %{_unitdir}/systole-guard.ser
 put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone-start.service
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
 put packaging/debian/corosync.service.d/40-systole.conf %{_unitdir}/corosync.service.d/40-systole.conf
+put packaging/debian/drbd.service.d/40-systole.conf %{_unitdir}/drbd.service.d/40-systole.conf
 put packaging/debian/docker.service.d/40-systole.conf %{_unitdir}/docker.service.d/40-systole.conf
 put packaging/debian/docker.service.d/41-systole-compose.conf %{_unitdir}/docker.service.d/41-systole-compose.conf
 put packaging/debian/41-systole-vm.conf %{_unitdir}/libvirtd.service.d/41-systole-vm.conf
@@ -231,6 +232,7 @@ fi
 %{_sbindir}/pacemakerd
 %{_prefix}/lib/sysctl.d/60-systole.conf
 %{_unitdir}/corosync.service.d
+%{_unitdir}/drbd.service.d
 %{_unitdir}/pacemaker.service
 %{_unitdir}/systole-actions.*
 %{_unitdir}/systole-corosync-metrics*

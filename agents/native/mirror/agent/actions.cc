@@ -173,6 +173,7 @@ Result<void> ensure_watcher(const Call& call, const Device& device, Milliseconds
 
 /// DRBD may have been started by hand, and the resource file may have been edited.
 void follow_resource_file(const Call& call, const Device& device) {
+  tolerate(apply_missing_tunnel(name_of(call)));
   tolerate(update_private_file(name_of(call)));
   tolerate(register_private_file(name_of(call), device.minor));
 }

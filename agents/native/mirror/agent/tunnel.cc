@@ -15,6 +15,7 @@
 #include "agents/native/mirror/control/run_lock.h"
 #include "agents/native/mirror/control/settings.h"
 #include "agents/native/mirror/control/tunnel_file.h"
+#include "agents/native/mirror/disk/memory.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
 
@@ -197,6 +198,17 @@ base::Result<void> apply_tunnel(const std::string& mirror) {
   // A full /run must not keep the rules from being added.
   static_cast<void>(process::replace_file(applied_path, to_text(*wanted), {.mode = 0600}));
   return TunnelDevice(*wanted, node).raise();
+}
+
+base::Result<void> apply_missing_tunnel(const std::string& mirror) {
+  const bool is_applied = access(run_path(mirror, "tunnel").c_str(), F_OK) == 0;
+  return is_applied ? base::Result<void>() : apply_tunnel(mirror);
+}
+
+int run_tunnel_command_for_all() {
+  int status = 0;
+  for (const std::string& mirror : list_resources()) status |= run_tunnel_command("apply", mirror);
+  return status;
 }
 
 int run_tunnel_command(const std::string& verb, const std::string& mirror) {

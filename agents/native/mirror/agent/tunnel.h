@@ -12,6 +12,12 @@ namespace systole::mirror {
 /// Errors: kUnsafe if DRBD could send in clear text. After any other error it cannot connect.
 base::Result<void> apply_tunnel(const std::string& mirror);
 
+/// apply_tunnel(), unless it has run since the boot.
+base::Result<void> apply_missing_tunnel(const std::string& mirror);
+
+/// The main() of `mirror tunnel apply-all`, which runs before drbd.service starts the mirrors.
+int run_tunnel_command_for_all();
+
 /// The main() of `mirror tunnel VERB MIRROR`. Commands of other releases call it, so the verbs must
 /// keep their meaning.
 ///

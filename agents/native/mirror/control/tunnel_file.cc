@@ -6,6 +6,7 @@
 #include <cctype>
 #include <vector>
 
+#include "agents/native/mirror/control/resource_syntax.h"
 #include "agents/native/mirror/control/resource_text.h"
 #include "lib/base/strings.h"
 #include "lib/model/word_record.h"
@@ -53,8 +54,12 @@ std::string Tunnel::interface() const {
 }
 
 const TunnelEnd* Tunnel::peer_of(std::string_view node) const {
-  if (base::equal_ignoring_case(ends.front().node, node)) return &ends.back();
-  return base::equal_ignoring_case(ends.back().node, node) ? &ends.front() : nullptr;
+  // Outside of the cluster, the node is known only by its host name.
+  for (const auto matches : {base::equal_ignoring_case, is_same_host}) {
+    if (matches(ends.front().node, node)) return &ends.back();
+    if (matches(ends.back().node, node)) return &ends.front();
+  }
+  return nullptr;
 }
 
 std::string tunnel_path(std::string_view mirror) {

@@ -16,6 +16,7 @@ TEST(TunnelFile, IsReadAsItWasWritten) {
   const Tunnel tunnel = example_tunnel();
   EXPECT_EQ(parse_tunnel(to_text(tunnel)), tunnel);
   EXPECT_EQ(tunnel.peer_of("NODE2"), &tunnel.ends.front());
+  EXPECT_EQ(tunnel.peer_of("node1.example.org"), &tunnel.ends.back());
   EXPECT_EQ(tunnel.peer_of("node3"), nullptr);
 }
 
