@@ -17,6 +17,7 @@ systole_library(agents_native_filesystem_actions
     start.cc
     stop.cc
     superblock.cc
+    thaw.cc
     unmount.cc
     users.cc
   DEPS agents_native_common lib_mounts

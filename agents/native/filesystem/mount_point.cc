@@ -108,6 +108,8 @@ base::Result<void> set_access(int file, Access access, int level = 0) {
 }
 
 base::Result<void> set_access(const MountPoint& point, Access access) {
+  // A package that is purged deletes its directory.
+  if (access == Access::kLocked) mkdir(point.directory.c_str(), 0755);
   const process::UniqueFd top = open_lockable(AT_FDCWD, point.directory);
   const base::Result<void> done = top ? set_access(top.get(), access) : base::Result<void>();
   if (done) return {};

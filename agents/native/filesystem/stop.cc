@@ -17,6 +17,7 @@
 #include "agents/native/filesystem/mount_point.h"
 #include "agents/native/filesystem/plan.h"
 #include "agents/native/filesystem/superblock.h"
+#include "agents/native/filesystem/thaw.h"
 #include "agents/native/filesystem/unmount.h"
 #include "agents/native/filesystem/users.h"
 #include "lib/base/log.h"
@@ -69,6 +70,7 @@ class Stopper {
     const Mount* own = find_own_mount(call_, config_, *table);
     if (own != nullptr) {
       record_ = remember(call_, config_, *own, *table);
+      if (may_thaw(*own)) thaw_if_left_frozen(own->target, call_.timeout() / 4);
     } else if (!recall()) {
       return await_foreign_disk();
     }
@@ -77,6 +79,12 @@ class Stopper {
   }
 
  private:
+  /// A bind mount can be a part of the system disk, and a cluster file system serves other nodes.
+  bool may_thaw(const Mount& own) const {
+    return (config_.kind == Kind::kDisk || own.source.starts_with("/dev/drbd")) &&
+           !is_cluster_type(own.type);
+  }
+
   std::chrono::milliseconds time_left() const {
     return std::chrono::duration_cast<std::chrono::milliseconds>(deadline_ - Clock::now());
   }

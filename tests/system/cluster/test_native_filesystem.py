@@ -324,6 +324,13 @@ class NativeDisks(Namespace):  # pylint: disable=too-many-public-methods  # They
                 self.assert_life_cycle(device=device, fstype="auto")
         self.assert_passes_tester(**disk)
 
+    def test_stop_thaws_a_file_system_that_was_left_frozen(self):
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        self.shell(f"fsfreeze --freeze {DATA}")
+        self.expect(0, "stop", **disk, CRM_meta_timeout="4000")
+        self.assertEqual(self.mounted(), [])
+
     def test_a_device_with_a_similar_name_is_left_alone(self):
         for name in ("drbd1", "drbd10"):
             self.shell(f"cp -a {self.disk(self.image(name))['device']} /mnt/{name}")

@@ -106,6 +106,27 @@ class MirrorLink(unittest.TestCase):
         self.assert_private_and_complete()
         self.assert_locked(self.site.roles()[1], "/srv/files/restored")
 
+    def test_a_mirror_that_the_agent_has_not_started_gets_its_tunnel(self):
+        """First drbd.service starts it, and then a person does."""
+        self.systole(f"cluster stop {self.standby.name} --yes")
+        for start in ("systemctl start drbd", "drbdadm up files"):
+            self.standby.run(f"drbdadm down files; mv {TUNNEL} /root/tunnel && {APPLY} && mv /root/tunnel {TUNNEL} && {start}",
+                             timeout=SECONDS)
+            self.assertEqual("lookup 7789" in self.standby.output("ip rule"), "systemctl" in start)
+        self.systole(f"cluster start {self.standby.name}")
+        self.site.wait_until_ready()
+        self.assert_private_and_complete()
+
+    def test_a_frozen_file_system_moves_without_a_fencing(self):
+        """The agent's probe waits in it, and cannot be killed."""
+        boot = self.primary.output("cat /proc/sys/kernel/random/boot_id")
+        self.primary.run("fsfreeze --freeze /srv/files")
+        labs.wait_until(lambda: "is frozen" in self.primary.ask("systole status"), SECONDS, "the status reports it", 2)
+        self.systole(f"move files {self.standby.name} {YES}")
+        self.assertEqual(self.site.roles()[0], self.standby)
+        self.assertEqual(self.primary.output("cat /proc/sys/kernel/random/boot_id"), boot)
+        self.assert_private_and_complete()
+
     def test_a_cable_stays_plain(self):
         """The mirror is encrypted again before it returns to the clients' network."""
         mirror_network.add_cable(self.site, "10.95.0")
@@ -125,6 +146,9 @@ class MirrorLink(unittest.TestCase):
         for node, version in ((self.standby, "1"), (self.standby, "2"), (self.primary, "2")):
             node.run("sh", "-ec", BUILD_PACKAGE + "dpkg --install /tmp/app.deb", version, timeout=SECONDS)
         self.assert_locked(self.standby, "/srv/files/restored", "/srv/files/base/restored", "/srv/files/html/index")
+        self.standby.run("printf '#!/bin/sh\\nrm -rf /srv/files\\n' | install /dev/stdin /var/lib/dpkg/info/app.postrm"
+                         " && dpkg --purge app", timeout=SECONDS)
+        self.assert_locked(self.standby, "/srv/files/restored")
         self.assert_private_and_complete()
 
     def test_replace_and_delete(self):
