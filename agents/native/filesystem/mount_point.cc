@@ -2,8 +2,10 @@
 
 #include <fcntl.h>
 #include <linux/fs.h>
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -109,7 +111,8 @@ base::Result<void> set_access(int file, Access access, int level = 0) {
 
 base::Result<void> set_access(const MountPoint& point, Access access) {
   // A package that is purged deletes its directory.
-  if (access == Access::kLocked) mkdir(point.directory.c_str(), 0755);
+  std::error_code ignored;
+  if (access == Access::kLocked) std::filesystem::create_directories(point.directory, ignored);
   const process::UniqueFd top = open_lockable(AT_FDCWD, point.directory);
   const base::Result<void> done = top ? set_access(top.get(), access) : base::Result<void>();
   if (done) return {};
@@ -192,6 +195,19 @@ base::Result<void> serve_mount_point_command(const std::vector<std::string>& wor
   return {base::Errc::kUsage, "say 'mount-point release [DIRECTORY]...'"};
 }
 
+/// A dpkg that is killed, as by the end of an ssh session, runs no hook. A child outlives it.
+void close_after_end_of(const std::string& pid) {
+  if (fork() != 0) return;
+  setsid();
+  closefrom(0);
+  const auto opener = syscall(SYS_pidfd_open, base::parse_integer<int>(pid).value_or(0), 0);
+  pollfd ended{static_cast<int>(opener), POLLIN, 0};
+  if (opener >= 0 && poll(&ended, 1, -1) == 1 &&
+      access(base::cat(kOpenersFolder, "/", pid).c_str(), F_OK) == 0)
+    static_cast<void>(serve_mount_point_command({"close", pid}));
+  _exit(0);
+}
+
 }  // namespace
 
 void lock_mount_point(const std::string& device, const std::string& directory) {
@@ -208,6 +224,7 @@ void lock_mount_point(const std::string& device, const std::string& directory) {
 
 int run_mount_point_command(const std::vector<std::string>& words) {
   const base::Result<void> done = serve_mount_point_command(words);
+  if (done && words.front() == "open" && !read_mount_points().empty()) close_after_end_of(words[1]);
   if (!done) std::fprintf(stderr, "%s\n", done.error().message.c_str());
   return done ? 0 : 1;
 }

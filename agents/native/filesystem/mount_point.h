@@ -22,7 +22,7 @@ void lock_mount_point(const std::string& device, const std::string& directory);
 ///
 ///     lock DEVICE DIRECTORY       lock_mount_point()
 ///     release [DIRECTORY|DEVICE]...   unlocks these for good, or else all
-///     open PID                    unlocks all until `close PID`
+///     open PID                    unlocks all until `close PID`, or the end of that process
 ///     close PID                   locks them again, with what has been written meanwhile
 int run_mount_point_command(const std::vector<std::string>& words);
 

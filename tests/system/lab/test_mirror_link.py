@@ -149,6 +149,9 @@ class MirrorLink(unittest.TestCase):
         self.standby.run("printf '#!/bin/sh\\nrm -rf /srv/files\\n' | install /dev/stdin /var/lib/dpkg/info/app.postrm"
                          " && dpkg --purge app", timeout=SECONDS)
         self.assert_locked(self.standby, "/srv/files/restored")
+        self.standby.run("dpkg --pre-invoke='kill -KILL $PPID' --install /tmp/app.deb || true", timeout=SECONDS)
+        labs.wait_until(lambda: not self.standby.output("ls /run/systole-mount-points; test ! -w /srv/files || echo open"),
+                        SECONDS, "the mount point is locked after dpkg was killed", 1)
         self.assert_private_and_complete()
 
     def test_replace_and_delete(self):
