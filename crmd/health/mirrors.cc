@@ -201,7 +201,9 @@ Found find_unfit_link(const View& view, const MirrorCopy& copy) {
         "give both nodes an MTU that the switches carry; the copies then connect again";
   } else if (report.link_fault == model::link_fault::kPort) {
     problem.text = cat(link, " carries pings, but no connection to ", port);
-    problem.advice = "open that port in both firewalls, also for UDP if the mirror is encrypted";
+    problem.advice =
+        "open that port in both firewalls; if the mirror is encrypted, open it for UDP too, and "
+        "look for errors of its tunnel in journalctl -t systole-mirror";
   } else {
     problem.text = cat(link, " carries neither pings nor a connection to ", port);
     problem.advice = "check its cable, its addresses and the firewalls";

@@ -58,6 +58,13 @@ class Independence(MirrorTest):
         self.assert_whole()
         self.assertEqual(self.clients.restarts(), 0)
 
+    def test_a_frozen_database_moves_without_a_fencing(self):
+        """PostgreSQL writes while it stops."""
+        self.primary.run(f"fsfreeze --freeze {DB.directory}", timeout=SECONDS)
+        self.systole(self.standby, f"move db {self.standby.name} --yes --allow-interruption")
+        self.assertEqual(self.site.roles()[0], self.standby)
+        self.assert_whole()
+
     def test_a_wrong_mtu_stalls_the_writes_once(self):
         """Corosync's large packets are lost too."""
         def connections():

@@ -1,8 +1,10 @@
 #include "agents/native/mirror/watcher/cluster_reader.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "lib/base/strings.h"
+#include "lib/cib/group_mounts.h"
 #include "lib/cib/properties.h"
 #include "lib/model/mirror_report.h"
 #include "lib/model/records.h"
@@ -97,6 +99,25 @@ ClusterFacts read_cluster(xml::Element cib, std::string_view mirror, const Setti
            attribute.second == "current";
   });
   return facts;
+}
+
+bool is_stopping_user_of(xml::Element cib, std::string_view node, const std::string& directory) {
+  const xml::Element records =
+      child_of(child_of(entry_of(cib.first_child("status"), node), "lrm"), "lrm_resources");
+  if (!records) return false;
+  const auto is_directory = [&](const std::string& path) {
+    return std::filesystem::path(path + "/").lexically_normal() == directory + "/";
+  };
+  for (const auto& [id, mounts] : cib::mounts_before_members(cib.first_child("configuration"))) {
+    const xml::Element record = records.first_child("lrm_resource", id);
+    if (!record) continue;
+    for (const xml::Element entry : record.children("lrm_rsc_op")) {
+      if (entry.attribute("operation") == "stop" && entry.attribute("op-status") == "-1" &&
+          std::ranges::any_of(mounts, is_directory))
+        return true;
+    }
+  }
+  return false;
 }
 
 std::string read_peer_disk(xml::Element cib, std::string_view mirror, const Settings& settings) {

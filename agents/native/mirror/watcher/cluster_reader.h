@@ -16,6 +16,9 @@ cib::Values transient_attributes(xml::Element cib, std::string_view node);
 ClusterFacts read_cluster(xml::Element cib, std::string_view mirror, const Settings& settings,
                           const FencingFacts& fencing);
 
+/// Whether `node` is stopping a member of a group that comes after the mount on `directory`.
+bool is_stopping_user_of(xml::Element cib, std::string_view node, const std::string& directory);
+
 /// The name that the peer reports for its disk; empty if it reports none.
 std::string read_peer_disk(xml::Element cib, std::string_view mirror, const Settings& settings);
 

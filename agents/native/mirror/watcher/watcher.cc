@@ -213,6 +213,7 @@ class Watcher {
     if (decision.question != GuardQuestion::kNone && decision.question != last_.question)
       tick_ = loop_.call_after(Milliseconds(), [this] { tick(); });
     if (decision.job != Job::kNone) run(decision.job);
+    if (decision.report.is_frozen) thaw_for_stop(decision.report.directory);
     save_record();
     last_ = std::move(decision);
     return last_.answer;
@@ -230,6 +231,16 @@ class Watcher {
     warn_if_failed(done);
     is_published_ = done && Publisher::is_shown(wanted, shown);
     if (is_published_) owns_terminate_ = decision.wants_fencing;
+  }
+
+  /// A program that writes while it stops would hang until its node is fenced.
+  void thaw_for_stop(const std::string& directory) {
+    if (runner_.running() > 0 || cib_.cib() == nullptr ||
+        !is_stopping_user_of(cib_.cib()->root(), settings_.node, directory))
+      return;
+    base::log(LogLevel::kWarning, mirror_, ": thawing ", directory, ", because its service stops");
+    warn_if_failed(runner_.start(tool_command({"fsfreeze", "--unfreeze", directory}),
+                                 {.timeout = kJobTimeout}, [](const process::Outcome&) {}));
   }
 
   void run(Job job) {
