@@ -11,6 +11,9 @@ constexpr Milliseconds kAdaptation{900};
 constexpr Milliseconds kAverage{1900};
 /// The service is slow during each measurement, so they are rare.
 constexpr Seconds kBetweenMeasurements{300};
+/// A very low limit, or one that was lowered again, may come from a moment of overload.
+constexpr Seconds kAfterDoubtfulMeasurement{25};
+constexpr std::int64_t kDoubtfulRate = std::int64_t{20} << 10;
 constexpr Seconds kIdleTime{10};
 constexpr std::int64_t kLowestRate = 1024;
 /// Of the time. The watcher's own probes stay below the first.
@@ -63,14 +66,15 @@ void ResyncPace::share_with_service(const Rates& rates, Milliseconds now) {
   if ((is_full_speed || is_too_high) && rates.waiting_percent >= kBusyPercent) {
     service_limit_ = rates.progress * 3 / 8;
     full_traffic_ = rates.traffic;
-    if (is_full_speed) measured_at_ = now;
+    if (is_full_speed) next_measurement_ = now + kBetweenMeasurements;
+    if (!is_full_speed || service_limit_ < kDoubtfulRate)
+      next_measurement_ = std::min(next_measurement_, now + kAfterDoubtfulMeasurement);
     return;
   }
   // The measurement was made in an empty area, and data have begun.
   const bool has_more_data =
       rates.traffic > full_traffic_ * 6 / 10 + rates.writes / 2 + kLowestRate;
-  if (now - active_at_ >= kIdleTime || has_more_data ||
-      now - measured_at_ >= kBetweenMeasurements) {
+  if (now - active_at_ >= kIdleTime || has_more_data || now >= next_measurement_) {
     service_limit_ = kUnlimitedRate;
   }
 }

@@ -51,7 +51,7 @@ class ResyncPace {
   std::int64_t link_limit_ = kUnlimitedRate;
   std::int64_t service_limit_ = kUnlimitedRate;
   std::int64_t full_traffic_ = 0;  ///< when `service_limit_` was chosen
-  Milliseconds measured_at_{};
+  Milliseconds next_measurement_{};
   Milliseconds active_at_{};         ///< when the service last used the mirror
   std::optional<PaceSample> first_;  ///< of the present average
   std::optional<Milliseconds> steady_from_;
