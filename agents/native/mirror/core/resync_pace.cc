@@ -22,6 +22,24 @@ constexpr std::int64_t kIdlePercent = 2;
 /// Of a shared link: what DRBD may use in all, and what a resync keeps beside any service.
 constexpr std::int64_t kLinkPercent = 80;
 constexpr std::int64_t kLeastLinkPercent = 30;
+/// Of the full rate: what a resync gets beside a busy service.
+constexpr double kLeastShare = 3.0 / 8;
+constexpr double kLargestShare = 7.0 / 8;
+/// Of its usual requests. This leaves a margin to one half, because the measurements are short.
+constexpr double kServiceLoss = 0.42;
+
+/// The service's requests fall in a straight line as the share grows. The arguments are two points
+/// of that line: the requests beside the full rate, and those beside kLeastShare.
+double affordable_share(double at_full, double at_least) {
+  if (at_least <= 0) return kLeastShare;
+  const double loss = (at_least - at_full) / (1 - kLeastShare);
+  if (loss <= 0) return kLargestShare;
+  return std::clamp(kServiceLoss * (at_full + loss) / loss, kLeastShare, kLargestShare);
+}
+
+std::int64_t part_of(std::int64_t rate, double share) {
+  return static_cast<std::int64_t>(static_cast<double>(rate) * share);
+}
 
 }  // namespace
 
@@ -47,6 +65,8 @@ void ResyncPace::observe(const PaceSample& sample) {
   const Rates rates{.progress = (first.left_kib - sample.left_kib) * 1000 / length,
                     .traffic = std::max<std::int64_t>(traffic - writes, 0),
                     .writes = writes,
+                    .requests = static_cast<double>(sample.requests - first.requests) /
+                                static_cast<double>(length),
                     .waiting_percent = (sample.waited - first.waited).count() * 100 / length};
   // The work is paused, or a counter has wrapped.
   if (rates.progress <= 0 || traffic < 0 || rates.waiting_percent < 0) return;
@@ -64,18 +84,22 @@ void ResyncPace::share_with_service(const Rates& rates, Milliseconds now) {
   // A limit that is not reached leaves nothing to the service.
   const bool is_too_high = rates.progress < std::min(service_limit_, link_limit_) * 7 / 10;
   if ((is_full_speed || is_too_high) && rates.waiting_percent >= kBusyPercent) {
-    service_limit_ = rates.progress * 3 / 8;
-    full_traffic_ = rates.traffic;
+    service_limit_ = part_of(rates.progress, kLeastShare);
+    full_ = rates;
+    share_.reset();
     if (is_full_speed) next_measurement_ = now + kBetweenMeasurements;
     if (!is_full_speed || service_limit_ < kDoubtfulRate)
       next_measurement_ = std::min(next_measurement_, now + kAfterDoubtfulMeasurement);
     return;
   }
   // The measurement was made in an empty area, and data have begun.
-  const bool has_more_data =
-      rates.traffic > full_traffic_ * 6 / 10 + rates.writes / 2 + kLowestRate;
+  const std::int64_t expected = part_of(full_.traffic, share_.value_or(kLeastShare));
+  const bool has_more_data = rates.traffic > expected * 16 / 10 + rates.writes / 2 + kLowestRate;
   if (now - active_at_ >= kIdleTime || has_more_data || now >= next_measurement_) {
     service_limit_ = kUnlimitedRate;
+  } else if (!is_full_speed && !share_) {
+    share_ = affordable_share(full_.requests, rates.requests);
+    service_limit_ = part_of(full_.progress, *share_);
   }
 }
 

@@ -16,6 +16,7 @@ struct PaceSample {
   std::int64_t left_kib = 0;
   std::int64_t link_kib = 0;     ///< data that DRBD has sent and received
   std::int64_t written_kib = 0;  ///< by the service
+  std::int64_t requests = 0;     ///< the service's reads and writes
   Milliseconds waited{};         ///< the sum of the times that the service's requests have taken
 };
 
@@ -23,8 +24,8 @@ struct PaceSample {
 ///
 /// No fixed limit is right: the link or either disk may be the bottleneck, and empty areas pass
 /// much faster than data. So the work runs at full speed, and if the service has to wait, it gets
-/// three eighths of the rate that it has just reached. That rate is measured again from time to
-/// time.
+/// three eighths of the rate that it has just reached. The service's requests at these two rates
+/// show how much more it can spare. Both are measured again from time to time.
 class ResyncPace {
  public:
   /// `shared_link_kib` is the rate of the link, if it is known and others need a part of it.
@@ -41,6 +42,7 @@ class ResyncPace {
     std::int64_t progress = 0;
     std::int64_t traffic = 0;  ///< without the service's writes
     std::int64_t writes = 0;
+    double requests = 0;  ///< for each millisecond
     std::int64_t waiting_percent = 0;
   };
 
@@ -50,7 +52,8 @@ class ResyncPace {
   std::optional<std::int64_t> shared_link_kib_;
   std::int64_t link_limit_ = kUnlimitedRate;
   std::int64_t service_limit_ = kUnlimitedRate;
-  std::int64_t full_traffic_ = 0;  ///< when `service_limit_` was chosen
+  Rates full_;                   ///< of the last measurement
+  std::optional<double> share_;  ///< of `full_`, once it has been chosen
   Milliseconds next_measurement_{};
   Milliseconds active_at_{};         ///< when the service last used the mirror
   std::optional<PaceSample> first_;  ///< of the present average

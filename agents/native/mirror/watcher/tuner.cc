@@ -35,6 +35,7 @@ PaceSample sample_of(const Observation& seen, std::int64_t minor) {
           .left_kib = seen.drbd.left_kib,
           .link_kib = seen.drbd.link_kib,
           .written_kib = column(6) / 2,
+          .requests = column(0) + column(4),
           .waited = Milliseconds(column(3) + column(7))};
 }
 

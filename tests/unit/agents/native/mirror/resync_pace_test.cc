@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <utility>
 
 namespace systole::mirror {
 namespace {
@@ -20,6 +22,7 @@ struct PacedResync {
       sample.left_kib -= rate;
       sample.link_kib += (is_empty ? 0 : rate) + writes;
       sample.written_kib += writes;
+      sample.requests += requests - lost_requests * rate / capacity;
       sample.waited += waiting;
       pace.observe(sample);
       total += rate;
@@ -31,6 +34,8 @@ struct PacedResync {
   std::int64_t capacity = 100 * kMibRate;
   bool is_empty = false;
   std::int64_t writes = 0;
+  std::int64_t requests = 0;
+  std::int64_t lost_requests = 0;  ///< beside the full rate
   Milliseconds waiting{};
   PaceSample sample{.left_kib = std::int64_t{1} << 40};
 };
@@ -45,6 +50,16 @@ TEST(ResyncPace, LeavesABusyServiceMoreThanHalf_OnAnyHardware) {
     PacedResync resync{.capacity = mib * kMibRate, .writes = 4 * kMibRate, .waiting = Seconds(1)};
     const std::int64_t percent = resync.run(900);
     EXPECT_TRUE(percent >= 37 && percent <= (mib == 10 ? 46 : 40)) << mib << ": " << percent;
+  }
+}
+
+TEST(ResyncPace, TakesMore_TheLessItDisturbsTheService) {
+  for (const auto& [lost, percent] : {std::pair{1000, 42}, {700, 60}, {300, 87}, {0, 87}}) {
+    PacedResync resync{.requests = 1000, .lost_requests = lost, .waiting = Seconds(1)};
+    resync.run(20);
+    const std::int64_t before = resync.sample.requests;
+    EXPECT_LE(std::abs(resync.run(100) - percent), 1) << lost;
+    EXPECT_GT(resync.sample.requests - before, 100 * 1000 / 2) << lost;
   }
 }
 
