@@ -1,11 +1,24 @@
 """The base class of the tests on a mirrored PostgreSQL."""
 
+import os
+import pathlib
 import unittest
 
 from tests.harness import examples
 from tests.harness import lab as labs
+from tests.harness.uml import image
 from tests.harness.uml.mirror_clients import Clients
-from tests.harness.uml.mirror_site import SECONDS, MirrorSite
+from tests.harness.uml.mirror_site import KIND, SECONDS, MirrorSite
+
+
+def release_6_site():
+    """Machines with the packages of release 0.6. Without these packages, the test is skipped."""
+    folder = os.environ.get("LAB_RELEASE_6_PACKAGES")
+    if not folder:
+        raise unittest.SkipTest("it needs the packages of release 0.6: run ./dev lab")
+    packages = sorted(pathlib.Path(folder).glob("systole*.deb"))
+    made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, "release-6")
+    return MirrorSite.of_image(os.environ["LAB_NAME"], made)
 
 
 class MirrorTest(unittest.TestCase):

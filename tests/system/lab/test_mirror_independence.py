@@ -7,9 +7,9 @@ import time
 import unittest
 
 from tests.harness import lab as labs
-from tests.harness.uml import image, mirror_network
-from tests.harness.uml.mirror_site import DB, KIND, SECONDS, YES, MirrorSite
-from tests.system.lab.mirror_test_case import MirrorTest
+from tests.harness.uml import mirror_network
+from tests.harness.uml.mirror_site import DB, SECONDS, YES
+from tests.system.lab.mirror_test_case import MirrorTest, release_6_site
 
 AGENT = "/usr/lib/ocf/resource.d/systole/mirror"
 MARK = "cat /var/lib/systole/mirror-disks/db.disk-mark-1"
@@ -117,12 +117,7 @@ class IndependenceAfterUpgrade(MirrorTest):
 
     @classmethod
     def setUpClass(cls):
-        folder = os.environ.get("LAB_RELEASE_6_PACKAGES")
-        if not folder:
-            raise unittest.SkipTest("it needs the packages of release 0.6: run ./dev lab")
-        packages = sorted(pathlib.Path(folder).glob("systole*.deb"))
-        made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, "release-6")
-        cls.site = cls.enterClassContext(MirrorSite.of_image(os.environ["LAB_NAME"], made))
+        cls.site = cls.enterClassContext(release_6_site())
         cls.site.set_up("--tolerate 10s")
 
     def test_a_running_mirror_keeps_its_settings(self):

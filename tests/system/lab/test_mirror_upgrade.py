@@ -3,17 +3,15 @@
 import os
 import pathlib
 import shutil
-import unittest
 import uuid
 from xml.etree import ElementTree
 
 from tests.harness import lab as labs
 from tests.harness.capture import capturing
 from tests.harness.devices import witness
-from tests.harness.uml import image
 from tests.harness.uml.mirror_clients import Clients
-from tests.harness.uml.mirror_site import DB, KIND, SECOND, SECONDS, YES, MirrorSite
-from tests.system.lab.mirror_test_case import MirrorTest
+from tests.harness.uml.mirror_site import DB, SECOND, SECONDS, YES
+from tests.system.lab.mirror_test_case import MirrorTest, release_6_site
 
 CHECK = "check --ignore single-link"
 # The following are as `service add` of release 0.4 wrote them.
@@ -34,12 +32,7 @@ class UpgradeTest(MirrorTest):
 
     @classmethod
     def setUpClass(cls):
-        folder = os.environ.get("LAB_RELEASE_6_PACKAGES")
-        if not folder:
-            raise unittest.SkipTest("it needs the packages of release 0.6: run ./dev lab")
-        packages = sorted(pathlib.Path(folder).glob("systole*.deb"))
-        made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, "release-6")
-        cls.site = cls.enterClassContext(MirrorSite.of_image(os.environ["LAB_NAME"], made))
+        cls.site = cls.enterClassContext(release_6_site())
         for node in cls.site.nodes:
             node.use_plain_disks()
         if cls.has_witness:

@@ -49,6 +49,14 @@ class StockTest(unittest.TestCase):
         self.assertEqual({node.name for node in self.nodes if node.boot_id() != self.boots[node]},
                          {node.name for node in rebooted})
 
+    def assert_outlives_a_power_cut(self) -> None:
+        """The primary loses power, and returns when the standby serves."""
+        self.primary.kill()
+        self.assert_serves(self.standby)
+        self.primary.start()
+        self.primary.wait_for_boot()
+        self.assert_whole(self.primary)
+
     @contextlib.contextmanager
     def stopped_cluster(self) -> Iterator[None]:
         """DRBD releases the disks on both nodes, as in a reboot, which takes much longer."""

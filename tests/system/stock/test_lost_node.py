@@ -10,11 +10,7 @@ class LostNode(StockTest):
     """Unlike user-mode Linux, a guest boots again after it has reset itself."""
 
     def test_a_pulled_plug_loses_no_mail(self):
-        self.primary.kill()
-        self.assert_serves(self.standby)
-        self.primary.start()
-        self.primary.wait_for_boot()
-        self.assert_whole(self.primary)
+        self.assert_outlives_a_power_cut()
 
     def test_a_paused_guest_resets_itself_when_it_resumes(self):
         with self.primary.paused():

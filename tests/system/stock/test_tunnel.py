@@ -22,9 +22,5 @@ class Tunnel(StockTest):
 
     def test_a_capture_has_no_row_also_after_a_power_cut(self):
         self.assert_private()
-        self.primary.kill()
-        self.assert_serves(self.standby)
-        self.primary.start()
-        self.primary.wait_for_boot()
-        self.assert_whole(self.primary)
+        self.assert_outlives_a_power_cut()
         self.assert_private()
