@@ -154,6 +154,8 @@ class Attempts {
       return differs ? node : std::nullopt;
     });
     if (harms(next, reference)) return false;
+    // A resource that stops in spite of its pin may use any node that an attempt opens.
+    std::erase_if(pins, [&](const auto& pin) { return !next.resource(pin.first).node; });
     bans_ = bans;
     pins_ = std::move(pins);
     placement_ = std::move(next);
