@@ -17,6 +17,7 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
+#include "lib/model/execution.h"
 #include "lib/model/spared_nodes.h"
 
 namespace systole::crmd {

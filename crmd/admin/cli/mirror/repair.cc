@@ -332,7 +332,7 @@ class Repair {
         keeper_ == nullptr ? base::Result<void>() : mirrors::copy_tunnel(*keeper_, target_, name_);
     if (!copied) return copied.error();
     // The agents connect the copies when both have a disk.
-    if (!has_source_)
+    if (keeper_ == nullptr || !has_source_)
       return state_.role.empty() ? base::Result<void>() : mirrors::bring_up(target_, name_);
     return connect_both();
   }
