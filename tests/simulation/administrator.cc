@@ -196,7 +196,7 @@ bool Administrator::clean_up_blocked() {
   for (Host* host : at_.hosts) {
     const xml::Element cib = machine.controller().document().root();
     for (const std::string& id : spared_stops(cib, host->services().node_id())) {
-      if (!last_operation(cib, host->services().node_id(), id)) continue;
+      if (!has_result(cib, host->services().node_id(), id)) continue;
       found = true;
       world_.trace("the blocked ", id, " is cleaned up on ", host->name());
       world_.note_activity();

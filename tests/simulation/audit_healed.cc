@@ -49,7 +49,12 @@ int Audit::expected_copies(const Blueprint::Resource& resource) const {
 void Audit::check_running(const Blueprint::Resource& resource, xml::Element cib) {
   const int copies = expected_copies(resource);
   for (const std::string& primitive : resource.primitives) {
-    const std::vector<Services*> hosts = hosts_where(primitive, is_active);
+    std::vector<Services*> hosts = hosts_where(primitive, is_active);
+    // A check has no process. After a failed stop, it ends with the program that it checks.
+    std::erase_if(hosts, [&](Services* host) {
+      return resource.is_check(primitive) && !host->at(primitive).healthy &&
+             !host->at(resource.primitives.front()).active;
+    });
     if (static_cast<int>(hosts.size()) != copies) {
       world_.violate(primitive, " runs ", hosts.size(), " times after healing, not ", copies);
     }

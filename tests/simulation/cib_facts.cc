@@ -128,6 +128,12 @@ xml::Element last_operation(xml::Element cib, std::string_view node, const std::
   return probing ? xml::Element() : last;
 }
 
+bool has_result(xml::Element cib, std::string_view node, const std::string& primitive) {
+  const xml::Element state = state_of(cib, node);
+  return last_operation(cib, node, primitive) ||
+         (state && xml::find(state, "lrm_rsc_op", primitive + "_last_failure_0"));
+}
+
 bool has_failed(xml::Element cib, std::string_view node, const Blueprint::Resource& resource) {
   return std::ranges::any_of(resource.primitives, [&](const std::string& primitive) {
     const xml::Element last = last_operation(cib, node, configured_id(cib, primitive));

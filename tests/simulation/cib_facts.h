@@ -39,6 +39,8 @@ std::vector<std::string> spared_stops(xml::Element cib, std::string_view node);
 bool has_kept_services(xml::Element cib, std::string_view node);
 /// The last operation of a primitive on a node. Null if there is none, or only a pending probe.
 xml::Element last_operation(xml::Element cib, std::string_view node, const std::string& primitive);
+/// Whether there is a last operation, or a failure without one.
+bool has_result(xml::Element cib, std::string_view node, const std::string& primitive);
 /// Whether the last operation of one of the resource's primitives on the node has failed. Even
 /// after a probe, the manager must then assume that the resource is active there.
 bool has_failed(xml::Element cib, std::string_view node, const Blueprint::Resource& resource);

@@ -170,7 +170,10 @@ bool Cluster::set_up() {
 bool Cluster::heal() {
   constexpr int kMostRounds = 5;
   const auto is_quiet = [this] {
-    return at_.world.now() - at_.world.active_at() > kQuietTime && all_work();
+    // The stop of a deleted resource may take longer than kQuietTime.
+    const auto is_busy = [](Host* host) { return host->services().runs_an_agent(); };
+    return at_.world.now() - at_.world.active_at() > kQuietTime && all_work() &&
+           std::ranges::none_of(at_.hosts, is_busy);
   };
   // Maintenance can keep the cluster from a repair that it then tries again and again.
   if (at_.blueprint.has(Dimension::kMaintenance) &&

@@ -115,6 +115,7 @@ class Services {
   void abort(const Run& run);
   /// An agent runs for the resource with this id.
   bool is_busy(const std::string& id) const { return busy_.contains(id); }
+  bool runs_an_agent() const { return !busy_.empty(); }
   /// In this boot, a stop has failed or was cut short.
   bool has_failed_stop() const { return failed_stop_; }
   /// Nothing runs here, and the manager has no reason to believe that anything does.
