@@ -24,7 +24,7 @@ constexpr std::int64_t kLinkPercent = 80;
 constexpr std::int64_t kLeastLinkPercent = 30;
 /// Of the full rate: what a resync gets beside a busy service.
 constexpr double kLeastShare = 3.0 / 8;
-constexpr double kLargestShare = 7.0 / 8;
+constexpr double kLargestShare = 1;
 /// Of its usual requests. This leaves a margin to one half, because the measurements are short.
 constexpr double kServiceLoss = 0.42;
 

@@ -54,7 +54,7 @@ TEST(ResyncPace, LeavesABusyServiceMoreThanHalf_OnAnyHardware) {
 }
 
 TEST(ResyncPace, TakesMore_TheLessItDisturbsTheService) {
-  for (const auto& [lost, percent] : {std::pair{1000, 42}, {700, 60}, {300, 87}, {0, 87}}) {
+  for (const auto& [lost, percent] : {std::pair{1000, 42}, {700, 60}, {300, 100}, {0, 100}}) {
     PacedResync resync{.requests = 1000, .lost_requests = lost, .waiting = Seconds(1)};
     resync.run(20);
     const std::int64_t before = resync.sample.requests;
