@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(systole VERSION 0.6.0 LANGUAGES C CXX)
 
 option(SYSTOLE_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer in everything built" OFF)
@@ -7,6 +7,7 @@ set(SYSTOLE_PROGRAMS "" CACHE STRING "A regular expression for the programs to i
 set(SYSTOLE_COMMANDS "" CACHE STRING "The same for the folders of crmd/admin/cli whose commands the program systole gets")
 
 include(cmake/install_paths.cmake)
+include(cmake/toolchain.cmake)
 include(cmake/systole.cmake)
 enable_testing()
 

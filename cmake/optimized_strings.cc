@@ -1,4 +1,4 @@
-// One optimized copy of the string classes for the programs with sanitizers. In C++20 every unit
+// One optimized copy of the string classes for the programs with sanitizers. Otherwise every unit
 // compiles its own copy, mostly without optimization, and the linker takes the first one.
 #include <string>
 #include <string_view>

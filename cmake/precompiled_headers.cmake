@@ -35,15 +35,15 @@ endfunction()
 # The compiler accepts precompiled headers only with the options that they were made with, and libqb asks for this one.
 add_compile_options(-pthread)
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # With a precompiled <string>, GCC 12 finds overflows in branches of std::string that cannot be reached.
+  # With a precompiled <string>, GCC finds overflows in branches of std::string that cannot be reached.
   add_compile_options(-Wno-error=array-bounds -Wno-error=stringop-overflow -Wno-error=stringop-overread
                       -Wno-error=restrict)
 elseif(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
   # Otherwise the precompiled headers hold the times of their inputs, and ccache cannot reuse them.
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
 endif()
-set(standard algorithm array chrono cstdint cstring deque filesystem fstream functional map memory optional set span
-             sstream string string_view tuple unordered_map utility variant vector)
+set(standard algorithm array chrono cstdint cstring deque expected filesystem fstream functional map memory optional set
+             span sstream string string_view tuple unordered_map utility variant vector)
 systole_precompile(standard_headers ${standard})
 systole_precompile(less_optimized_headers ${standard})
 systole_precompile(size_optimized_headers ${standard})

@@ -9,9 +9,6 @@
 #
 # Target names are the folder's path with underscores (lib_base, crmd_core).
 
-set(CMAKE_CXX_STANDARD 20)
-set(CMAKE_CXX_STANDARD_REQUIRED ON)
-set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
@@ -57,18 +54,13 @@ endif()
 
 # Only the compilers that the tests use are known to give no warnings; a newer one must not stop a user's build.
 set(tested_compiler OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)[.]" AND
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)[.]" AND
    CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   set(tested_compiler ON)
 endif()
 option(SYSTOLE_WERROR "A warning of the compiler is an error" ${tested_compiler})
 add_compile_options(-Wall -Wextra $<$<BOOL:${SYSTOLE_WERROR}>:-Werror> -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough
                     -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
-if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-  # Clang 19 warns about the std::stable_sort of GCC 12's library, and about lambdas that reuse the name of a structured binding
-  # which they do not capture.
-  add_compile_options(-Wno-deprecated-declarations -Wno-error=shadow)
-endif()
 if(SYSTOLE_SANITIZE)
   # Without the checks that instrument every access through a pointer: a null one faults by itself,
   # AddressSanitizer knows the bounds, and they would cost a third of the time that a build takes.
@@ -101,7 +93,7 @@ add_custom_target(product)
 
 if(SYSTOLE_SANITIZE)
   add_library(optimized_strings OBJECT cmake/optimized_strings.cc)
-  # The code is the standard library's, in which GCC 12 finds overflows that cannot happen.
+  # The code is the standard library's, in which GCC finds overflows that cannot happen.
   target_compile_options(optimized_strings PRIVATE -O2 -w)
 endif()
 
@@ -126,6 +118,12 @@ function(systole_add_program name)
   add_executable(${name} $<$<TARGET_EXISTS:optimized_strings>:$<TARGET_OBJECTS:optimized_strings>> ${ARGN})
   if(SYSTOLE_SMALL_PROGRAMS)
     target_link_options(${name} PRIVATE -Wl,--gc-sections)
+  endif()
+  set(tests ${CMAKE_SOURCE_DIR}/tests)
+  cmake_path(IS_PREFIX tests ${CMAKE_CURRENT_SOURCE_DIR} is_test)
+  # The nodes may have an older C++ library than the compiler's. Loading it also takes longer than an action of a small agent.
+  if(NOT SYSTOLE_SANITIZE AND NOT is_test)
+    target_link_options(${name} PRIVATE -static-libstdc++ -static-libgcc)
   endif()
 endfunction()
 

@@ -1,19 +1,15 @@
 # Compiled resource agents of the provider systole.
 
-# systole_native_agent(TARGET AGENT name SOURCES ... [DEPS ...] [SYSTEM ...] [STATIC_RUNTIME])
+# systole_native_agent(TARGET AGENT name SOURCES ... [DEPS ...] [SYSTEM ...])
 #
 # Builds the agent into ocf/resource.d/systole/ of the build directory, so that ocf/ can serve as
-# OCF_ROOT in tests. It is installed, and it gets a man page. STATIC_RUNTIME links the C++ library
-# statically, because loading it takes longer than a whole action of a small agent.
+# OCF_ROOT in tests. It is installed, and it gets a man page.
 function(systole_native_agent name)
-  cmake_parse_arguments(ARG "STATIC_RUNTIME" "AGENT" "SOURCES;DEPS;SYSTEM" ${ARGN})
+  cmake_parse_arguments(ARG "" "AGENT" "SOURCES;DEPS;SYSTEM" ${ARGN})
   systole_executable(${name} OUTPUT ${ARG_AGENT} SOURCES ${ARG_SOURCES}
                      DEPS ${ARG_DEPS} agents_native_common SYSTEM ${ARG_SYSTEM})
   set_target_properties(${name} PROPERTIES
                         RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/ocf/resource.d/systole)
-  if(ARG_STATIC_RUNTIME AND NOT SYSTOLE_SANITIZE)
-    target_link_options(${name} PRIVATE -static-libstdc++ -static-libgcc -Wl,--gc-sections)
-  endif()
   systole_install_program(${name} lib/ocf/resource.d/systole)
   set_property(GLOBAL APPEND PROPERTY SYSTOLE_NATIVE_AGENTS ${name})
 endfunction()

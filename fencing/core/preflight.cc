@@ -36,7 +36,7 @@ void start_with_preflight(Context& context, const Operation& operation, RunOrder
           operation.order.lost_contact && time_for_late_nodes(context) > milliseconds(0)};
   if (!preflight.needs_answer && !preflight.awaits_late_nodes)
     return start_run(context, std::move(order));
-  const Run& run = add_run(context, std::move(order));
+  Run& run = add_run(context, std::move(order));
   state.device_watch.preflights.emplace(run.id, preflight);
   if (can_ask) {
     const milliseconds limit =

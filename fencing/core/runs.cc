@@ -282,7 +282,7 @@ Run& add_run(Context& context, RunOrder order) {
 
 void start_run(Context& context, RunOrder order) {
   const milliseconds delay = order.delay;
-  const Run& run = add_run(context, std::move(order));
+  Run& run = add_run(context, std::move(order));
   if (delay <= milliseconds(0)) return run_delay_over(context, run.id);
   context.log(base::LogLevel::kNotice,
               cat("waiting ", delay.count(), " ms before fencing with device '", run.device, "'"));

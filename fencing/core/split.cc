@@ -170,7 +170,7 @@ Hold make_hold(const Context& context, const Operation& operation, const RunOrde
 void delay_run(Context& context, const Operation& operation, RunOrder order) {
   State& state = context.state;
   const Hold made = make_hold(context, operation, order);
-  const Run& run = add_run(context, std::move(order));
+  Run& run = add_run(context, std::move(order));
   Hold& hold = state.split.holds[run.id] = made;
   announce_hold(context, run, milliseconds(0));
   interrupt_monitors(context, run.device);

@@ -80,12 +80,12 @@ bool repeat_after_unfencing(Context& context, const Run& run) {
   context.log(base::LogLevel::kNotice,
               base::cat("fencing ", run.target, " again with device '", run.device, "' in ",
                         wait.count(), " ms, because its unfencing may still be running"));
-  const Run& again = add_run(context, {.purpose = run.purpose,
-                                       .device = run.device,
-                                       .action = run.action,
-                                       .target = run.target,
-                                       .timeout = run.timeout,
-                                       .definition = run.definition});
+  Run& again = add_run(context, {.purpose = run.purpose,
+                                 .device = run.device,
+                                 .action = run.action,
+                                 .target = run.target,
+                                 .timeout = run.timeout,
+                                 .definition = run.definition});
   announce_wait(context, again, wait);
   context.emit(ArmTimer{.timer = run_timer(TimerKey::Kind::kDelay, again.id), .after = wait});
   return true;

@@ -1,8 +1,8 @@
 #pragma once
 
+#include <expected>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "lib/base/check.h"
 #include "lib/base/errc.h"
@@ -16,7 +16,8 @@ struct Error {
   std::string message;
 };
 
-/// A value or an Error; the way functions of this project fail across modules.
+/// A value or an Error; the way functions of this project fail across modules. Unlike a plain
+/// std::expected, it cannot be ignored, and it checks each access.
 ///
 ///   Result<Score> score = parse_score(text);
 ///   if (!score) return score.error();
@@ -24,25 +25,25 @@ struct Error {
 template <typename T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}
-  Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}
+  Result(T value) : state_(std::in_place, std::move(value)) {}
+  Result(Error error) : state_(std::unexpect, std::move(error)) {}
   Result(Errc code, std::string message) : Result(Error{code, std::move(message)}) {}
 
-  bool ok() const { return state_.index() == 0; }
+  bool ok() const { return state_.has_value(); }
   explicit operator bool() const { return ok(); }
 
   /// REQUIRES: ok().
   T& value() & {
     CHECK(ok());
-    return *std::get_if<0>(&state_);
+    return *state_;
   }
   const T& value() const& {
     CHECK(ok());
-    return *std::get_if<0>(&state_);
+    return *state_;
   }
   T&& value() && {
     CHECK(ok());
-    return std::move(*std::get_if<0>(&state_));
+    return std::move(*state_);
   }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
@@ -55,11 +56,11 @@ class [[nodiscard]] Result {
   /// REQUIRES: !ok().
   const Error& error() const {
     CHECK(!ok());
-    return *std::get_if<1>(&state_);
+    return state_.error();
   }
 
  private:
-  std::variant<T, Error> state_;
+  std::expected<T, Error> state_;
 };
 
 /// Success, or an Error.
@@ -67,21 +68,20 @@ template <>
 class [[nodiscard]] Result<void> {
  public:
   Result() = default;
-  Result(Error error) : error_(std::move(error)), ok_(false) {}
+  Result(Error error) : state_(std::unexpect, std::move(error)) {}
   Result(Errc code, std::string message) : Result(Error{code, std::move(message)}) {}
 
-  bool ok() const { return ok_; }
-  explicit operator bool() const { return ok_; }
+  bool ok() const { return state_.has_value(); }
+  explicit operator bool() const { return ok(); }
 
   /// REQUIRES: !ok().
   const Error& error() const {
-    CHECK(!ok_);
-    return error_;
+    CHECK(!ok());
+    return state_.error();
   }
 
  private:
-  Error error_;
-  bool ok_ = true;
+  std::expected<void, Error> state_;
 };
 
 }  // namespace systole::base

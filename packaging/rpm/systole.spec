@@ -22,14 +22,14 @@ License:        GPL-2.0-or-later
 Group:          System/Daemons
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  cmake >= 3.25
+BuildRequires:  cmake >= 4.4
 BuildRequires:  cmake(GTest)
 BuildRequires:  cmake(benchmark)
-BuildRequires:  pkgconfig(yaml-cpp)
 BuildRequires:  cmake(nlohmann_json) >= 3.11
-BuildRequires:  gcc-c++ >= 12
+BuildRequires:  gcc-c++ >= 16
 BuildRequires:  glibc-static
 BuildRequires:  libstdc++-static
+BuildRequires:  yaml-cpp-static
 BuildRequires:  ninja-build
 BuildRequires:  pam-devel
 BuildRequires:  pkgconfig(blkid)

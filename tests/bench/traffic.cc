@@ -112,7 +112,6 @@ class SimulatedCluster {
       for (const effect::Plan& request : group_.effects<effect::Plan>(node)) {
         const auto snapshot =
             cib_model::read_snapshot(group_[node].document().root(), {.now = request.now});
-        // GCC 12 reports an uninitialized value if this event is moved.
         const event::PlanReady ready{request.id, policy::plan(*snapshot).graph};
         answers.emplace_back(node, ready);
       }

@@ -27,5 +27,4 @@ systole_native_agent(agents_native_filesystem
   AGENT filesystem
   SOURCES main.cc
   DEPS agents_native_filesystem_actions
-  STATIC_RUNTIME
 )

@@ -17,5 +17,4 @@ systole_native_agent(agents_native_ip
     ownership.cc
     source_order.cc
   DEPS agents_native_ip_claims lib_witness
-  STATIC_RUNTIME
 )

@@ -68,7 +68,7 @@ systole_executable(systole_mirror OUTPUT systole-mirror
   INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )
 
-systole_native_agent(agents_native_mirror AGENT mirror STATIC_RUNTIME
+systole_native_agent(agents_native_mirror AGENT mirror
   SOURCES agent/actions.cc agent/disk_command.cc agent/handler.cc agent/own_disk.cc agent/watcher_process.cc main.cc
           agent/package_upgrade.cc agent/tunnel.cc
   DEPS agents_native_mirror_disk agents_native_mirror_tools

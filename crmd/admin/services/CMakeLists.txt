@@ -1,5 +1,6 @@
 # Services: their value, their resources, their file, and their work on machines.
-pkg_check_modules(YAML_CPP REQUIRED IMPORTED_TARGET GLOBAL yaml-cpp)
+# The shared library would load the node's C++ library beside the one in the program.
+find_library(SYSTOLE_YAML_CPP libyaml-cpp.a REQUIRED)
 file(GLOB kinds CONFIGURE_DEPENDS kinds/*.cc)
 systole_library(crmd_admin_services
   SOURCES
@@ -47,5 +48,5 @@ systole_library(crmd_admin_services
     guest_definition.cc
     standby_review.cc
   DEPS agents_native_health_target crmd_admin_mirrors crmd_survey_request
-  SYSTEM PkgConfig::YAML_CPP
+  SYSTEM ${SYSTOLE_YAML_CPP}
 )

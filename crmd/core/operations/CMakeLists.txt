@@ -26,5 +26,3 @@ systole_core_library(crmd_core_operations
     track_records.cc
   DEPS crmd_core_attributes crmd_core_interlock
 )
-# When GCC 12 inlines the move of a Report, it also warns about the alternatives that the variant does not hold.
-target_compile_options(crmd_core_operations PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-error=maybe-uninitialized>)

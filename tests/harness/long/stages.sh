@@ -51,7 +51,8 @@ long_demo() { # the demo, with its own build
 
 long_lint() { # clang-tidy on all new files, and not only on the changed ones
     [ "$debian" = 12 ] || die "the lint needs the linters of Debian 12"
-    verb_deps "${lint_packages[@]}"
+    verb_deps
+    install_linters
     python3 -m tests.lint.new_code --all
 }
 
@@ -158,7 +159,7 @@ long_clients_testing() { # the same with the clients of Debian testing
     verb_clients --debian testing
 }
 
-long_build_testing() { # the product and its XML tests with the compiler and libraries of Debian testing
+long_build_testing() { # the product and its XML tests with the libraries of Debian testing
     install_packages ccache debootstrap python3
     local tree=build/testing/tree
     copy_sources $tree

@@ -10,7 +10,7 @@ from tests.harness import root as roots
 
 # Debian's Pacemaker supplies the users and most libraries. The staged programs then cover its programs.
 COMMON = "python3 corosync pacemaker pacemaker-cli-utils crmsh iproute2 iputils-ping procps libmnl0 libsqlite3-0 " \
-         "libmicrohttpd12t64 libcurl3t64-gnutls libyaml-cpp0.8"
+         "libmicrohttpd12t64 libcurl3t64-gnutls"
 # All machines have the same keys, so root can log in from each to each.
 SSH_KEYS = """set -e
 ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519
@@ -21,14 +21,6 @@ echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts
 ROOTS = {"criu": ("criu nfs-common", ":"),
          "sites": ("resource-agents booth-pacemaker bind9 bind9-dnsutils nginx curl openssh-server", SSH_KEYS)}
 FENCE_AGENT = labs.SOURCE / "fencing/agents/fence_netns"
-# The staged programs need the host's version of this library, which Debian 13 does not have.
-HOST_LIBRARIES = sorted(pathlib.Path("/usr/lib").glob("*/libyaml-cpp.so.*"))
-
-
-def add_host_libraries(root):
-    """Copies HOST_LIBRARIES into a root."""
-    for library in HOST_LIBRARIES:
-        shutil.copy(library, root.file(str(library)))
 
 
 def main(name):
@@ -44,9 +36,7 @@ def main(name):
 
     work = roots.work_folder(pathlib.Path(os.environ.get("LAB_ROOTS", labs.SOURCE / "build/roots")).resolve(), "13")
     inputs = [f"{COMMON} {packages} {script}".encode(), FENCE_AGENT.read_bytes()]
-    system = roots.made(work, name, [roots.make_base(work, "13")], inputs, fill)
-    libraries = [library.read_bytes() for library in HOST_LIBRARIES]
-    print(*roots.made(work, f"{name}-libraries", system, libraries, add_host_libraries), sep="\n")
+    print(*roots.made(work, name, [roots.make_base(work, "13")], inputs, fill), sep="\n")
 
 
 def layers(name):

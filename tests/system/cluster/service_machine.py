@@ -8,7 +8,7 @@ from tests.harness import systemd_machine
 
 # Debian's Pacemaker supplies the users, the unit and most libraries. The staged programs then replace its programs.
 PACKAGES = ("systemd", "dbus", "corosync", "pacemaker", "pacemaker-cli-utils", "resource-agents", "apache2", "mariadb-server",
-            "curl", "iproute2", "procps", "libmnl0", "libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libyaml-cpp0.7")
+            "curl", "iproute2", "procps", "libmnl0", "libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls")
 
 COROSYNC_CONF = """\
 totem {

@@ -74,8 +74,6 @@ def switch_pair(lab):
     """Creates the cluster with Pacemaker, checks it, and switches it twice."""
     root = lab.root("pair")
     root.install("pacemaker pacemaker-cli-utils corosync pcs systemd-sysv dbus iproute2 libxml2-utils")
-    # The manual asks for this library before the check.
-    root.install("libyaml-cpp0.7" if lab.debian == "12" else "libyaml-cpp0.8")
     root.install("--download-only /packages/systole*.deb")
     shutil.copy(labs.SOURCE / "fencing/agents/fence_dummy", root.file("/usr/sbin"))
     root.file("/usr/sbin/fence_recorded").write_text(FENCE_AGENT)

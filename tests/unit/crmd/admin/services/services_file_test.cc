@@ -58,7 +58,8 @@ class Configured {
     const auto after = as_changed(
         service(name),
         parse_services_file(cat(kHead, "  x: {", words, "}"))->services.front().words, removed);
-    return after ? write({{service(name), *after}}) : after.error().message;
+    if (!after) return after.error().message;
+    return write({{service(name), *after}});
   }
 
   Service service(const std::string& name) const { return *read_service(configuration(), name); }
