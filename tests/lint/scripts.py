@@ -1,6 +1,5 @@
 """Runs pylint, mypy, shellcheck and eslint. Each check takes paths relative to `root` and returns a list of reports."""
 
-import os
 import re
 import subprocess
 from pathlib import Path, PurePosixPath
@@ -34,12 +33,11 @@ def is_test(path: str) -> bool:
     return path.startswith("tests/")
 
 
-def run_tool(root: Path, command: list[str], paths: list[str], **environment: str) -> list[str]:
+def run_tool(root: Path, command: list[str], paths: list[str]) -> list[str]:
     """Returns the tool's output if it fails. The exit status decides, so a tool that crashes fails the check too."""
     if not paths:
         return []
-    done = subprocess.run([*command, *paths], cwd=root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
-                          env=os.environ | environment)
+    done = subprocess.run([*command, *paths], cwd=root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     return [f"{command[0]} exited with status {done.returncode}:\n{done.stdout.rstrip()}"] if done.returncode else []
 
 
@@ -70,7 +68,7 @@ def check_shellcheck(root: Path, paths: list[str]) -> list[str]:
 
 
 def check_eslint(root: Path, paths: list[str]) -> list[str]:
-    """Checks the JavaScript files among `paths` with the settings in .eslintrc.json."""
-    # A Node.js that is not Debian's does not look for Debian's modules. The default format needs a further package.
-    return run_tool(root, ["eslint", "--format=unix"], [path for path in paths if path.endswith(".js")],
-                    NODE_PATH="/usr/share/nodejs")
+    """Checks the JavaScript files among `paths` with the settings in eslint.config.mjs."""
+    here = Path(__file__).resolve().parent
+    return run_tool(root, [str(here / "node_modules/.bin/eslint"), f"--config={here}/eslint.config.mjs"],
+                    [path for path in paths if path.endswith((".js", ".mjs"))])

@@ -19,7 +19,7 @@ class FolderTest(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         self.root = self.folder / "project"
         self.root.mkdir()
-        for name in (".pylintrc", "mypy.ini", ".clang-tidy", ".eslintrc.json"):
+        for name in (".pylintrc", "mypy.ini", ".clang-tidy"):
             shutil.copy(lint.ROOT / name, self.root)
 
     def write(self, path, text):
@@ -180,7 +180,7 @@ class Scripts(FolderTest):
         clean = 'export const title = document.body?.title ?? "";\n'
         paths = [self.write("clean.js", clean), self.write("faulty.js", clean.replace("document", "documnet"))]
         report = scripts.check_eslint(self.root, paths)[0]
-        self.assertRegex(report, r"faulty\.js:1:.*no-undef")
+        self.assertRegex(report, r"faulty\.js\s+1:.*no-undef")
         self.assertNotIn("clean.js", report)
 
 

@@ -1,6 +1,7 @@
 """Runs clang-tidy on new C++ files, in parallel, and caches which of them were clean."""
 
 import dataclasses
+import functools
 import hashlib
 import json
 import os
@@ -13,6 +14,7 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+PROGRAM = "clang-tidy-22"
 SUFFIXES = (".cc", ".h")
 # Configured but never built. The presets use unity builds, whose compilation databases do not list single files.
 BUILD_FOLDER = "build/tidy"
@@ -49,8 +51,14 @@ def compile_command(database: Database, file: Path) -> list[str]:
     nearest = max(sorted(database), key=lambda source: (len(os.path.commonpath([source, file])), source.stem == file.stem))
     # The nearest source may use fewer libraries than this file.
     folders = {words[at + 1] for words in database.values() for at, word in enumerate(words) if word == "-isystem"}
-    # With -xc++-header, clang-tidy 14 discards all flags.
     return [*database[nearest], *(f"-isystem{folder}" for folder in sorted(folders)), "-xc++"]
+
+
+@functools.cache
+def library_option(compiler: str) -> str:
+    """Makes Clang use the C++ library of this GCC, instead of the distribution's."""
+    libgcc = subprocess.run([compiler, "-print-libgcc-file-name"], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return f"--gcc-install-dir={Path(libgcc.strip()).resolve().parent}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -110,7 +118,8 @@ class Checker:
         """Runs clang-tidy, and returns its findings."""
         headers = "|".join(re.escape(str(path.relative_to(self.root))) for path in inputs if path in self.new)
         started = time.monotonic()
-        done = subprocess.run(["clang-tidy", "--quiet", f"--header-filter=/({headers})$", str(file), "--", *command[1:]],
+        done = subprocess.run([PROGRAM, "--quiet", f"--header-filter=/({headers})$", str(file), "--", *command[1:],
+                               library_option(command[0])],
                               cwd=self.root, capture_output=True, text=True, errors="replace", check=False)
         print(f"clang-tidy: {label} ({time.monotonic() - started:.0f} s)", flush=True)
         return self.findings(done)
@@ -143,7 +152,7 @@ class Checker:
 
 def tool_version() -> str:
     """The version of clang-tidy, without the lines that describe this machine."""
-    output = subprocess.run(["clang-tidy", "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
+    output = subprocess.run([PROGRAM, "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
     return "\n".join(line for line in output.splitlines() if "version" in line)
 
 
