@@ -8,7 +8,7 @@ import unittest
 
 from tests.harness import lab as labs
 from tests.harness.uml import mirror_network
-from tests.harness.uml.mirror_site import DB, SECONDS, YES
+from tests.harness.uml.mirror_site import DB, SECONDS, YES, MirrorSite
 from tests.system.lab.mirror_test_case import MirrorTest, release_6_site
 
 AGENT = "/usr/lib/ocf/resource.d/systole/mirror"
