@@ -51,7 +51,7 @@ def compile_command(database: Database, file: Path) -> list[str]:
     nearest = max(sorted(database), key=lambda source: (len(os.path.commonpath([source, file])), source.stem == file.stem))
     # The nearest source may use fewer libraries than this file.
     folders = {words[at + 1] for words in database.values() for at, word in enumerate(words) if word == "-isystem"}
-    return [*database[nearest], *(f"-isystem{folder}" for folder in sorted(folders)), "-xc++"]
+    return [*database[nearest], *(f"-isystem{folder}" for folder in sorted(folders)), "-fexceptions", "-xc++"]
 
 
 @functools.cache
