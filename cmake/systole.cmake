@@ -18,9 +18,10 @@ endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-Og -g1 -fno-omit-frame-pointer ${compiler_heap}")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 ${compiler_heap}")
 set(CMAKE_CXX_FLAGS_DEMO "-O0 -g0 ${compiler_heap}")
-set(less_optimized $<IF:$<CONFIG:Debug,Demo>,-O0,-O1>)
 if(NOT CMAKE_BUILD_TYPE MATCHES "^(Debug|Demo)$")
   set(SYSTOLE_SMALL_PROGRAMS ON)
+  # Our functions fail with a Result. The code and the tables for exceptions would be about a fifth of a program.
+  set(without_exceptions -fno-exceptions -fno-asynchronous-unwind-tables)
 endif()
 
 find_program(SYSTOLE_CCACHE ccache)
@@ -28,6 +29,9 @@ if(SYSTOLE_CCACHE)
   if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
     # Clang's precompiled headers hold absolute paths, so checkouts must not share them. This mode also skips the preprocessor.
     set(cache_mode CCACHE_DEPEND=1)
+  else()
+    # ccache guesses the type from the file's name. For a script named c++, it would reuse no precompiled header.
+    set(cache_mode CCACHE_COMPILERTYPE=gcc)
   endif()
   # Paths relative to the checkout, so that several checkouts share one cache.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${cache_mode}
@@ -129,14 +133,11 @@ endfunction()
 
 # Optimizes a target less, or for size, if its speed does not matter.
 function(systole_optimize name)
-  # The commands are the largest part of the packages, and mostly wait for other machines. The others here mostly wait too.
-  string(JOIN "|" large "agents/(guard|native/mirror|tester)" "crmd/(admin|dashboard|observer|recorder|supervisor|survey)"
-              "fencing/(shell|tools|witness)" "lib/(client|import)")
+  # A failover, a plan and a query spend their time in these. The others mostly wait for other processes or machines.
+  string(JOIN "|" busy "crmd/core" "lib/(base|cib|cib_model|cluster|ipc|model|xml)" policy tests)
   # Several programs use only a part of these, and the linker can drop only whole sections.
   string(JOIN "|" partly_used "^lib/" "^agents/(executor/shell|native/(common|lvs|network))$" "^crmd/(facts|prediction|tools)$"
               "^fencing/core$" "^policy/(explain|render|view)$")
-  # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
-  set(idle_in_release "^(agents|crmd/tools|fencing|lib/(cli|corosync_conf|mounts|netlink|ocf|witness))(/|$)")
   # The tests spend their time in these. With -O0, the others compile in half the time.
   set(busy_in_tests "^(lib/(base|cib|cib_model|model|xml)|policy)(/|$)")
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
@@ -146,18 +147,27 @@ function(systole_optimize name)
   if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "${partly_used}")
     target_compile_options(${name} PRIVATE -ffunction-sections -fdata-sections)
   endif()
-  if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "^(${large})(/|$)")
+  if(SYSTOLE_SMALL_PROGRAMS AND NOT folder MATCHES "^(${busy})(/|$)")
     target_compile_options(${name} PRIVATE -Os)
     set(headers size_optimized_headers)
-  elseif((CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES "${idle_in_release}") OR
-         (CMAKE_BUILD_TYPE STREQUAL Debug AND NOT SYSTOLE_FUZZ AND NOT folder MATCHES "${busy_in_tests}"))
-    target_compile_options(${name} PRIVATE ${less_optimized})
+  elseif(CMAKE_BUILD_TYPE STREQUAL Debug AND NOT SYSTOLE_FUZZ AND NOT folder MATCHES "${busy_in_tests}")
+    target_compile_options(${name} PRIVATE -O0)
     set(headers less_optimized_headers)
   else()
     set(headers standard_headers)
   endif()
+  target_compile_options(${name} PRIVATE ${without_exceptions})
   systole_find_area_headers(${name} ${folder} headers)
   systole_use_headers(${name} ${headers})
+endfunction()
+
+# Names the sources of this folder that catch or throw an exception of a library. A template of that library may do so for them.
+# An exception cannot pass through a function of another source.
+function(systole_sources_with_exceptions)
+  if(without_exceptions)
+    set_source_files_properties(${ARGN} PROPERTIES COMPILE_OPTIONS -fexceptions SKIP_UNITY_BUILD_INCLUSION ON
+                                                   SKIP_PRECOMPILE_HEADERS ON)
+  endif()
 endfunction()
 
 function(systole_library name)

@@ -14,3 +14,4 @@ systole_executable(crmd_observer_main OUTPUT systole-observer
   DEPS crmd_observer
   INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
 )
+systole_sources_with_exceptions(file_watch.cc)

@@ -116,3 +116,4 @@ systole_executable(crmd_controller OUTPUT pacemaker-controld
   DEPS crmd_shell lib_cli policy_core
   INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
 )
+systole_sources_with_exceptions(remote/remote_connection.cc remote/remote_proxies.cc warnings/observer.cc)

@@ -15,3 +15,4 @@ systole_library(lib_daemon
   DEPS lib_base
   SYSTEM PkgConfig::QB Threads::Threads
 )
+systole_sources_with_exceptions(log_queue.cc process_setup.cc)

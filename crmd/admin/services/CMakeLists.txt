@@ -50,3 +50,4 @@ systole_library(crmd_admin_services
   DEPS agents_native_health_target crmd_admin_mirrors crmd_survey_request
   SYSTEM ${SYSTOLE_YAML_CPP}
 )
+systole_sources_with_exceptions(file/yaml_tree.cc)

@@ -27,3 +27,4 @@ systole_executable(crm_simulate
   DEPS crmd_simulate lib_cli lib_xml
   INSTALL sbin COMBINED tools
 )
+systole_sources_with_exceptions(populated_new.cc)

@@ -6,3 +6,4 @@ systole_library(crmd_tools_input
     stream.cc
   DEPS lib_cib lib_client lib_ipc lib_process_child lib_xml lib_base
 )
+systole_sources_with_exceptions(schema_check.cc)
