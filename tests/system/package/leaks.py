@@ -44,6 +44,8 @@ def add_secrets(first: machines.Machine) -> None:
     first.run("systole fence add netns socket=/power/socket node1=node1 node2=node2 --yes")
     first.run(f"systole service add web --address {witness.ADDRESS} --unit nginx --prefer node1 {FORCED}")
     first.run(witness.ADD)
+    # Otherwise the resources of crmsh and XML would return to a node that is resumed.
+    first.run("crm_attribute --type rsc_defaults --name resource-stickiness --update 100")
     first.run(f"crm_resource --resource $(crm_resource --list-raw | grep -m1 ^fence) --set-parameter password"
               f" --parameter-value {MARK}-fence")
     first.run(f"crm --force configure primitive by-crmsh ocf:systole:script params start_cmd='/bin/true -p{MARK}-attached'"
