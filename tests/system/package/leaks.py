@@ -13,7 +13,8 @@ from tests.system.package import engines, founding, scenarios, witness
 from tests.system.package.cluster_commands import DASHBOARD_TOKEN, FORCED, act_through_dashboard, expect_exit
 from tests.system.package.footprint import RELEASE_6
 
-PACKAGES = "nginx etcd-server crmsh snmp snmptrapd strace"
+# Release 0.6 does not bring nftables along, and dpkg would not fetch it.
+PACKAGES = "nginx etcd-server crmsh nftables snmp snmptrapd strace"
 # Every secret has this mark, which no command of the test has in any other place.
 MARK = "Qz7x"
 AS_DASHBOARD = "runuser -u systole-dashboard -- "
@@ -84,7 +85,8 @@ def expect_clean_account(node: machines.Machine) -> None:
     for command in ("attrd_updater --query --name api_token", "corosync-cmapctl", "ls /var/lib/pacemaker/pengine",
                     "ls /etc/pacemaker"):
         assert not node.succeeds(f"{AS_DASHBOARD} timeout 20 {command}"), f"the account may run {command}"
-    search = f"grep -rlsaD skip {MARK} /etc /run /var/lib /var/log /var/tmp /tmp /dev/shm; true"
+    # crmsh logs each command for all users to read; see expect_working_dashboard().
+    search = f"grep -rlsaD skip --exclude=crmsh.log {MARK} /etc /run /var/lib /var/log /var/tmp /tmp /dev/shm; true"
     assert "cib.xml" in node.output(search)
     scenarios.expect(node.output(f"{AS_DASHBOARD} sh -c {shlex.quote(search)}"), "", "the files with secrets")
 
@@ -101,6 +103,9 @@ def expect_working_dashboard(first: machines.Machine) -> None:
     machines.wait_until(lambda: len({json.dumps(each) for each in both()}) == 1, 60, lambda: f"the same status: {both()}")
     machines.wait_until(lambda: "ha_cluster_corosync_quorate 1" in first.ask(f"{API}/metrics"), 30, "Corosync's metrics")
     assert "start_cmd" in first.output(f"{API}'{ROUTES[3]}'")
+    read_log = f"setpriv --reuid systole-dashboard grep {MARK} /var/log/crmsh/crmsh.log"
+    assert first.succeeds(read_log)
+    assert not first.succeeds(f"nsenter --mount --target {first.main_pid('systole-dashboard')} {read_log}")
     for route in ROUTES:
         machines.wait_until(lambda route=route: first.succeeds(f"{API}'{route}'"), 30, route)
         expect_no_secret(first.output(f"{API}'{route}'"), route)
