@@ -27,7 +27,7 @@ def refuse_old_releases(lab: scenarios.Lab) -> None:
     root = lab.root("refusals")
     for package in lab.packages:
         roots.with_version(package, root.file("/earlier"), "0.5.0")
-    root.install("/earlier/*.deb systemd-sysv dbus")
+    root.install("/earlier/*.deb systemd-sysv dbus nftables")
     shutil.copy(scenarios.HERE.parents[2] / "packaging/check-upgrade.sh", root.file("/root"))
     scenarios.configure_corosync(root)
     scenarios.load_configuration(root)

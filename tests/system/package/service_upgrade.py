@@ -47,7 +47,7 @@ def upgrade_services(lab: scenarios.Lab) -> None:
         for package in lab.packages:
             shutil.copy(package, root.file("/next"))
 
-    with rack.new_rack(earlier, 2, f"nginx {containers.PACKAGES} {guests.PACKAGES}", prepare) as site:
+    with rack.new_rack(earlier, 2, f"nginx nftables {containers.PACKAGES} {guests.PACKAGES}", prepare) as site:
         first = site.nodes[0]
         add_services(site)
         before = [engines.processes(first, program) for program in PROGRAMS]
