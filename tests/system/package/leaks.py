@@ -78,7 +78,8 @@ def expect_clean_account(node: machines.Machine) -> None:
     cib = node.output(AS_DASHBOARD + "cibadmin --query")
     assert 'name="start_cmd" value="/bin/true ****"' in cib, cib
     expect_no_secret(cib, "the CIB")
-    oracle = "cibadmin --query --xpath " + shlex.quote(f"//nvpair[starts-with(@value, '{MARK}')]")
+    # The log quotes a refused query, so this one has only a part of the mark.
+    oracle = "cibadmin --query --xpath " + shlex.quote(f"//nvpair[starts-with(@value, '{MARK[:-1]}')]")
     assert node.succeeds(oracle) and not node.succeeds(AS_DASHBOARD + oracle)
     for command in ("systole history changes --limit 1000", "stonith_admin --list-registered -V"):
         expect_no_secret(node.output(AS_DASHBOARD + command), command)
