@@ -44,7 +44,8 @@ set(CMAKE_CXX_ARCHIVE_APPEND "<CMAKE_AR> qs <TARGET> <LINK_FLAGS> <OBJECTS>")
 set(CMAKE_CXX_ARCHIVE_FINISH "")
 find_program(SYSTOLE_MOLD mold)
 if(SYSTOLE_MOLD)
-  add_link_options(-fuse-ld=mold)
+  # Debian 13's mold cannot read the script through which GCC 16 adds libatomic, and nothing here needs that library.
+  add_link_options(-fuse-ld=mold $<$<CXX_COMPILER_ID:GNU>:-fno-link-libatomic>)
 endif()
 
 # Where the preset asks for it, the files of a folder are compiled together: headers are parsed and
