@@ -48,7 +48,8 @@ def lend_tools(root):
         if any(program.is_relative_to(prefix) for prefix in prefixes):
             command.symlink_to(program)
         else:
-            shutil.copy(program, command)
+            # ccache identifies a compiler by its time.
+            shutil.copy2(program, command)
 
 
 def main():
