@@ -66,16 +66,16 @@ SchemaCheck::SchemaCheck(const Configuration& configuration)
   if (asks_for_a_schema(configuration.cib)) {
     name = configuration.cib.root().attribute_or("validate-with", {});
   }
-  // Where the system has no memory for a thread, result() does the work.
-  constexpr std::launch kLaunch = std::launch::async | std::launch::deferred;
-  verdict_ = std::async(
-      kLaunch, [name, file = configuration.file, schemas = schemas_,
-                processor = process::current_processor(), lent = lent_.get_future()]() mutable {
-        process::leave_processor(processor);
-        if (!name.empty()) schemas->prepare(name);
-        const xml::Document* const cib = lent.get();
-        return cib == nullptr ? SchemaVerdict() : check(*cib, file, *schemas);
-      });
+  const auto work = [name, file = configuration.file, schemas = schemas_,
+                     processor = process::current_processor(), lent = lent_.get_future().share()] {
+    process::leave_processor(processor);
+    if (!name.empty()) schemas->prepare(name);
+    const xml::Document* const cib = lent.get();
+    return cib == nullptr ? SchemaVerdict() : check(*cib, file, *schemas);
+  };
+  // Where the system cannot create a thread, result() does the work. The function must be copied,
+  // because the failed attempt consumes its argument.
+  verdict_ = std::async(std::launch::async | std::launch::deferred, work);
 }
 
 SchemaCheck::~SchemaCheck() {

@@ -140,6 +140,13 @@ class Files(ToolTest):
         for tool in ("crm_verify -x cib.xml", "crm_simulate -x cib.xml", "cibadmin -Q"):
             self.assertIn("out of memory", self.shell(f"ulimit -v 200000; {tool}", 71))
 
+    @unittest.skipIf(os.environ.get("SYSTOLE_SANITIZE") == "ON", "AddressSanitizer needs an unlimited address space")
+    def test_a_simulation_needs_no_second_thread(self):
+        """The stack of a thread would be larger than the address space."""
+        self.file.write_text(cib())
+        self.assertEqual(self.shell("ulimit -s 4000000 -v 1000000; crm_simulate -R -x cib.xml"),
+                         self.shell("crm_simulate -R -x cib.xml"))
+
     def test_a_cib_without_a_schema_can_be_changed_and_upgraded(self):
         self.file.write_text(cib(schema=""))
         self.shell("crm_attribute -n note -v kept && cibadmin --upgrade --force")
