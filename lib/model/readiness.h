@@ -33,11 +33,15 @@ inline constexpr std::string_view kGuestDiffers = "guest-differs";         ///< 
 inline constexpr std::string_view kDataOutside = "data-outside";           ///< of a path
 inline constexpr std::string_view kNotListening = "not-listening";         ///< of an address
 inline constexpr std::string_view kDiskNotWritable = "disk-not-writable";  ///< of a path
+inline constexpr std::string_view kForeignProcess = "foreign-process";     ///< of a unit or program
+inline constexpr std::string_view kJobUnassigned = "job-unassigned";       ///< of a job
+inline constexpr std::string_view kJobFailed = "job-failed";               ///< of a job
 
 inline constexpr std::array kAll = {
-    kAgentMissing, kFileDiffers,    kPackageDiffers, kAccountDiffers, kHostDiffers,
-    kPortTaken,    kAddressMissing, kImageDiffers,   kNetworkMissing, kGuestDiffers,
-    kDataOutside,  kNotListening,   kDiskNotWritable};
+    kAgentMissing,    kFileDiffers,    kPackageDiffers, kAccountDiffers,
+    kHostDiffers,     kPortTaken,      kAddressMissing, kImageDiffers,
+    kNetworkMissing,  kGuestDiffers,   kDataOutside,    kNotListening,
+    kDiskNotWritable, kForeignProcess, kJobUnassigned,  kJobFailed};
 }  // namespace readiness_rule
 
 /// One reason why a service would not survive a failover. The rule and the subject identify it.
@@ -77,6 +81,9 @@ struct ReadinessReport {
 std::string readiness_value(const ReadinessReport& report);
 /// A value of another version gives an empty report.
 ReadinessReport parse_readiness_value(std::string_view value);
+
+/// The boolean cluster property that lets changes of files and accounts follow to the other nodes.
+inline constexpr std::string_view kFollowProperty = "follow-changes";
 
 /// The cluster property that lists the accepted findings, as RULE or RULE:SUBJECT.
 inline constexpr std::string_view kAcceptedProperty = "check-ignore";

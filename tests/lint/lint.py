@@ -72,6 +72,8 @@ LAYERS = {
     "crmd/survey/core": ["lib/base", "lib/model"],
     "crmd/survey": ["lib", "agents/native/mirror/control"],
     "crmd/observer/core": ["lib/base", "lib/model", "crmd/survey/core"],
+    "crmd/observer/follow/core": ["lib/base", "lib/model", "crmd/survey/core"],
+    "crmd/observer/jobs/core": ["lib/base", "lib/model", "crmd/survey/core"],
     "crmd/observer": ["lib", "crmd/survey", "fencing/shell"],
     "crmd/tickler/core": ["lib/base"],
     "crmd/tickler": ["lib", "agents/native/ip/neighbours.h", "agents/native/ip/packets.h"],
@@ -105,7 +107,8 @@ RESTRICTED = {
 }
 
 CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "crmd/health", "agents/executor/core", "fencing/core",
-         "agents/native/mirror/core", "fencing/witness/core", "crmd/survey/core", "crmd/observer/core", "crmd/tickler/core")
+         "agents/native/mirror/core", "fencing/witness/core", "crmd/survey/core", "crmd/observer/core", "crmd/tickler/core",
+         "crmd/observer/follow/core", "crmd/observer/jobs/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.
