@@ -160,6 +160,7 @@ struct Notice {
     kClaimReleased,
     kProblem,  ///< a problem of the status has lasted
     kProblemEnded,
+    kFollowed,  ///< changes of files or accounts have followed to the node
   };
   Kind kind = Kind::kAttribute;
   std::string node;  ///< empty for a ticket

@@ -110,11 +110,11 @@ struct DetailWriter {
     out.key("diff").list(change.hunks, write_hunk);
   }
   void operator()(const Notice& notice) const {
-    constexpr std::array<std::string_view, 13> kNames = {
+    constexpr std::array<std::string_view, 14> kNames = {
         "attribute",         "shutdown",    "cleanup",        "ticket",
         "conflict",          "disk_failed", "disk_recovered", "interlock_refusal",
         "interlock_warning", "impairment",  "claim_released", "problem",
-        "problem_ended"};
+        "problem_ended",     "followed"};
     out.key("node").text_or_null(notice.node);
     out.key("topic").text(name_of(notice.kind, kNames));
   }

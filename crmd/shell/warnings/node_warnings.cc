@@ -61,6 +61,10 @@ void NodeWarnings::observe() {
          readiness_ = report;
          publish();
        }),
+       .followed = on_loop([this](const std::string& text) {
+         context_.history.record(history::Notice{history::Notice::Kind::kFollowed,
+                                                 context_.cluster.local_name(), text});
+       }),
        .clock_jumped = on_loop([this] { clocks_.note_jump(); }),
        .failed = on_loop(failed)});
   if (!observer) {

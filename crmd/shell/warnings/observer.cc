@@ -12,6 +12,7 @@
 #include "lib/base/strings.h"
 #include "lib/cluster/statistics.h"
 #include "lib/daemon/threads.h"
+#include "lib/model/followed.h"
 #include "lib/model/readiness.h"
 #include "lib/process/boot_clock.h"
 #include "lib/process/file.h"
@@ -121,6 +122,18 @@ std::string read_readiness() {
                                                                             : "";
 }
 
+/// Passes on the sentences that were written after `last`, and advances that.
+void read_followed(std::int64_t& last, const Observer::Handlers& handlers) {
+  const std::string text = process::read_file(model::kFollowedFile).value_or("");
+  for (const std::string_view line : base::split(text, "\n")) {
+    const std::size_t blank = line.find(' ');
+    const auto written = base::parse_integer<std::int64_t>(line.substr(0, blank));
+    if (blank == std::string_view::npos || written <= last) continue;
+    last = written.value_or(last);
+    handlers.followed(std::string(line.substr(blank + 1)));
+  }
+}
+
 void observe_node(int stop, const std::vector<std::string>& folders, const std::string& run,
                   std::optional<model::LowDisk> disk, const Observer::Handlers& handlers) {
   NetworkReader network(handlers);
@@ -128,6 +141,7 @@ void observe_node(int stop, const std::vector<std::string>& folders, const std::
   ImpairmentWatch impairments;
   SteadyTime sample_due;
   std::optional<std::string> readiness;
+  std::int64_t followed = process::time_since_boot().count();
   while (true) {
     const std::chrono::milliseconds wait = network.step(std::chrono::steady_clock::now());
     if (const SteadyTime now = std::chrono::steady_clock::now(); now >= sample_due) {
@@ -135,6 +149,7 @@ void observe_node(int stop, const std::vector<std::string>& folders, const std::
       MachineSample sample = sample_machine(run);
       sample.retransmissions = network.retransmissions();
       if (auto news = impairments.add(sample, now)) handlers.impairments(*std::move(news));
+      read_followed(followed, handlers);
       if (std::string report = read_readiness(); report != readiness) {
         readiness = report;
         handlers.readiness(std::move(report));

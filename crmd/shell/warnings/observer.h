@@ -29,6 +29,8 @@ class Observer {
     std::function<void(ImpairmentNews)> impairments;
     /// The report of systole-observer; empty if that has none, or has stopped renewing it.
     std::function<void(std::string)> readiness;
+    /// A sentence of systole-observer for the history.
+    std::function<void(std::string)> followed;
     std::function<void()> clock_jumped;
     /// The statistics have not been readable for a minute. Called once until they are again.
     std::function<void(base::Error)> failed;
