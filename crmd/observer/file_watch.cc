@@ -26,6 +26,8 @@ constexpr milliseconds kBatchTime{1};
 constexpr microseconds kHiddenBatchCost{50};
 /// The kernel does not reuse a process id this quickly.
 constexpr milliseconds kOwnerLifetime{1000};
+/// Stands for the owner of a container's process. No unit or resource has this name.
+constexpr std::string_view kAnyContainer = "a container";
 
 microseconds thread_time() {
   timespec time{};
@@ -79,6 +81,11 @@ Usage FileWatch::take(const std::string& owner) {
   return entry ? std::move(entry.mapped()) : Usage();
 }
 
+std::set<std::string> FileWatch::take_writes() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(writes_, {});
+}
+
 void FileWatch::run() {
   std::array<pollfd, 4> fds = {{{stop_.get(), POLLIN, 0},
                                 {permits_.get(), POLLIN, 0},
@@ -122,7 +129,10 @@ void FileWatch::read_events() {
         owner = watched_owner(pid, now);
         return !owner.empty();
       },
-      [&](const std::string& path, Access access) { seen_[owner].note(path, access, ""); });
+      [&](const std::string& path, Access access) {
+        if (access == Access::kWrite && writes_.size() < kMostWrites) writes_.insert(path);
+        if (owner != kAnyContainer) seen_[owner].note(path, access, "");
+      });
 }
 
 std::string FileWatch::watched_owner(pid_t pid, milliseconds now) {
@@ -132,6 +142,7 @@ std::string FileWatch::watched_owner(pid_t pid, milliseconds now) {
     const bool is_watched =
         owners_.contains(*owner) || (!owner->empty() && is_managed_unit(*owner));
     known = {is_watched ? *owner : "", now + kOwnerLifetime};
+    if (owner->empty() && !container_of(pid).empty()) known.owner = kAnyContainer;
   } else if (known.owner.empty() || now > known.until + kOwnerLifetime) {
     known = {"", now};
   }

@@ -35,6 +35,10 @@ class FileWatch {
 
   /// What was seen since the last call.
   Usage take(const std::string& owner);
+  /// The files that any watched owner or any container has created, written or renamed into place
+  /// since the last call, whatever their names. Folders are not among them. At most kMostWrites.
+  std::set<std::string> take_writes();
+  static constexpr std::size_t kMostWrites = 20'000;
 
  private:
   struct KnownProcess {
@@ -57,6 +61,7 @@ class FileWatch {
   WatchedMounts mounts_;
   std::set<std::string> owners_;
   std::map<std::string, Usage> seen_;
+  std::set<std::string> writes_;
   std::map<pid_t, KnownProcess> processes_;
   WatchBudget budget_;
   std::chrono::microseconds spent_{};         ///< the thread's processor time at the last payment

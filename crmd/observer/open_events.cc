@@ -16,6 +16,8 @@ namespace {
 
 /// FAN_MODIFY is left out, because it would cost something for each line of a log.
 constexpr std::uint64_t kOpenMask = FAN_OPEN | FAN_CLOSE_WRITE;
+/// Only notices with handles can report these.
+constexpr std::uint64_t kNameMask = FAN_CREATE | FAN_MOVED_TO;
 
 std::string path_of_descriptor(int fd) {
   return read_link(base::cat("/proc/self/fd/", fd));
@@ -43,7 +45,7 @@ bool OpenEvents::mark(const WatchedMounts& mounts) {
                            target.c_str()) == 0;
     };
     struct statfs status {};
-    if (statfs(target.c_str(), &status) == 0 && add(with_handles_, kOpenMask | FAN_MOVED_TO)) {
+    if (statfs(target.c_str(), &status) == 0 && add(with_handles_, kOpenMask | kNameMask)) {
       targets_.emplace(std::pair(status.f_fsid.__val[0], status.f_fsid.__val[1]), target);
     } else if (target != "/" || mounts.is_root_lent || !add(with_descriptors_, kOpenMask)) {
       is_complete = false;
@@ -77,7 +79,7 @@ bool OpenEvents::read_from(int fd, const Wants& wants, const Take& take) {
     const process::UniqueFd file(event.fd);
     if (event.pid <= 0 || !wants(event.pid)) continue;
     const std::string path = path_of(event, buffer.data() + at + event.metadata_len);
-    const bool writes = (event.mask & (FAN_CLOSE_WRITE | FAN_MOVED_TO)) != 0;
+    const bool writes = (event.mask & (FAN_CLOSE_WRITE | kNameMask)) != 0;
     if (path.starts_with('/')) take(path, writes ? Access::kWrite : Access::kRead);
   }
   return size > std::ssize(buffer) / 2;

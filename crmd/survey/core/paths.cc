@@ -53,6 +53,9 @@ constexpr std::string_view kSharedFolders =
     "/home /usr/local /usr/local/bin /usr/local/etc /usr/local/lib /usr/local/libexec "
     "/usr/local/sbin /usr/local/share";
 
+constexpr std::string_view kSystemTrees =
+    "/bin /boot /dev /etc /lib /lib32 /lib64 /opt /proc /run /sbin /snap /srv /sys /tmp /usr /var";
+
 /// Does not allocate, because it runs for each file that a service opens.
 template <typename Test>
 bool any_part(std::string_view list, char separator, const Test& test) {
@@ -221,6 +224,19 @@ std::string application_of(std::string_view file, const std::set<std::string>& n
       return folder;
   }
   return "";
+}
+
+std::string home_of(std::string_view path) {
+  // The folders directly in these belong to a person or to a disk.
+  const std::size_t depth = lies_in_any(path, "/home /media /mnt") ? 3 : 2;
+  const std::vector<std::string_view> parts = base::split(path, "/");
+  if (parts.size() < depth || lies_in_any(path, kSystemTrees) || parts[depth - 1].starts_with('.'))
+    return "";
+  std::string home;
+  for (std::size_t at = 0; at < depth; ++at) home += base::cat("/", parts[at]);
+  return classify(home + "/") == PathClass::kOrdinary && classify(path) == PathClass::kOrdinary
+             ? home
+             : "";
 }
 
 std::vector<std::string> mentioned_paths(std::string_view text) {

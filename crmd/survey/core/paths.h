@@ -59,6 +59,13 @@ std::string data_directory_of(std::string_view file, const std::vector<std::stri
 /// no convention decides, it is the outermost of the `named` folders that can be an application's.
 std::string application_of(std::string_view file, const std::set<std::string>& named);
 
+/// The folder that holds the application or the settings to which `path` belongs, where the system
+/// has no place for them: "/home/deploy/app" for "/home/deploy/app/current/public", and
+/// "/data/site" for "/data/site/public". Empty for the system's folders, which include /opt, /srv
+/// and /var, and for those that many programs share. The result may be `path`, and so may be no
+/// folder.
+std::string home_of(std::string_view path);
+
 /// The words of a settings file that are absolute paths or the paths of logs, without comments.
 std::vector<std::string> mentioned_paths(std::string_view text);
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -144,6 +145,13 @@ struct Profile {
   std::string key_id{};  ///< digests are comparable only if this is equal
   Inventory needs{};
   model::ReadinessFindings findings{};  ///< those that hold for every standby
+
+  // The text lacks the following, because release 0.6 takes an unknown row for a gap.
+
+  /// The homes of applications or settings that its units or settings name; see `home_of`.
+  std::set<std::string> folders{};
+  /// The files that its processes have open for writing, whatever their names.
+  std::set<std::string> open_for_writing{};
 
   bool operator==(const Profile&) const = default;
 };

@@ -92,6 +92,7 @@ void FileCollector::add_settings(const std::string& path) {
 
 void FileCollector::add_mounted(const std::string& path) {
   if (!path.starts_with('/') || classify(path) != PathClass::kOrdinary) return;
+  note_home(path);
   const std::string real = follow(path);
   if (real == path && !survey_.disk().status_of(path)) {
     inventory_.files.try_emplace(path);
@@ -102,6 +103,7 @@ void FileCollector::add_mounted(const std::string& path) {
 
 void FileCollector::add_named(const std::string& path) {
   mentions_.insert(path);
+  note_home(path);
   if (!path.starts_with('/') || classify(path) != PathClass::kOrdinary) return;
   // Other files there are a program's state, which it creates when it starts.
   if (lies_in(path, "/var") && !lies_in(path, "/var/www") && !is_certificate(path)) return;
@@ -193,11 +195,32 @@ void FileCollector::add_mentions(const std::string& path, bool only_certificates
         is_certificate(each) ||
         (!only_certificates && lies_in_any(each, "/etc /home /mnt /opt /srv /usr/local /var/www"));
     if (is_needed) add_named(each);
+    if (!is_needed && !only_certificates) note_home(each);
     // Without a link to the mirror, the standby would start on a directory of its own.
     if (!is_needed && lies_in_any(each, "/var/lib /var/spool")) follow(normal_path(each));
     if (each.starts_with("/var/cache/")) named_caches_.insert(normal_path(each));
     if (each.find("log") != std::string::npos) mentions_.insert(each);
   }
+}
+
+void FileCollector::note_home(const std::string& path) {
+  if (!path.starts_with('/')) return;
+  const Disk::Resolved found = survey_.disk().resolve(normal_path(path));
+  std::string home = home_of(found.path);
+  if (home.empty() || found.place != Disk::Place::kOwn || !survey_.disk().status_of(found.path))
+    return;
+  if (const auto status = survey_.disk().status_of(home); status && S_ISDIR(status->st_mode))
+    homes_.insert(std::move(home));
+}
+
+std::set<std::string> FileCollector::homes() const {
+  std::set<std::string> homes = homes_;
+  std::erase_if(homes, [&](const std::string& home) {
+    const auto is_inside = [&](const auto& each) { return lies_in(each.first, home); };
+    return std::ranges::count_if(usage_.written, is_inside) >
+           std::ranges::count_if(usage_.read, is_inside);
+  });
+  return homes;
 }
 
 bool FileCollector::names_folder(std::string_view name) const {

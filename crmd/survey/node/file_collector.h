@@ -57,6 +57,9 @@ class FileCollector {
   bool names_folder(std::string_view name) const;
   /// The paths below /var/cache that the settings name.
   const std::set<std::string>& named_caches() const { return named_caches_; }
+  /// See Profile::folders. A folder in which the service mostly writes has its data, and is left
+  /// out.
+  std::set<std::string> homes() const;
 
  private:
   enum class Tree : std::uint8_t { kSettings, kApplication, kDemanded };
@@ -70,6 +73,7 @@ class FileCollector {
   void add_tree(const std::string& path, Tree tree);
   /// Breadth first, so that the limit cuts off the deepest files.
   void add_application_folders(const std::set<std::string>& folders);
+  void note_home(const std::string& path);
   void add_mentions(const std::string& path, bool only_certificates);
 
   Survey& survey_;
@@ -82,6 +86,7 @@ class FileCollector {
   std::set<std::string> mentions_;
   std::set<std::string> named_folders_;  ///< without links
   std::set<std::string> named_caches_;
+  std::set<std::string> homes_;
 };
 
 }  // namespace systole::observer

@@ -73,9 +73,11 @@ void sample_descriptors(pid_t pid, bool has_our_root, const std::string& member,
     }
     // The mode of the link tells how the file was opened, without touching its file system.
     struct stat status {};
-    if (has_our_root && target.starts_with('/') && lstat(link.c_str(), &status) == 0)
-      sample.usage.note(target, (status.st_mode & S_IWUSR) != 0 ? Access::kWrite : Access::kRead,
-                        member);
+    if (!has_our_root || !target.starts_with('/') || lstat(link.c_str(), &status) != 0) continue;
+    const bool writes = (status.st_mode & S_IWUSR) != 0;
+    sample.usage.note(target, writes ? Access::kWrite : Access::kRead, member);
+    if (writes && sample.open_for_writing.size() < kMostFiles)
+      sample.open_for_writing.insert(target);
   }
 }
 
@@ -122,6 +124,19 @@ std::optional<std::string> owner_of(pid_t pid) {
       if (part == "user.slice" || part.ends_with(".scope")) return "";
       if (part.ends_with(".service")) return std::string(part.substr(part[0] == '_' ? 1 : 0));
     }
+  }
+  return "";
+}
+
+std::string container_of(pid_t pid) {
+  constexpr std::size_t kIdSize = 64;
+  const std::string groups = read_text(proc_path(pid, "cgroup"));
+  for (const std::string_view mark : {"/docker-", "/docker/", "/libpod-", "/libpod-payload-"}) {
+    const std::size_t at = groups.find(mark);
+    if (at == std::string::npos) continue;
+    std::string id = groups.substr(at + mark.size(), kIdSize);
+    if (id.size() == kIdSize && id.find_first_not_of("0123456789abcdef") == std::string::npos)
+      return id;
   }
   return "";
 }

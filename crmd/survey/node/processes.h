@@ -18,6 +18,9 @@ namespace systole::observer {
 /// Empty if the process has no owner, and nothing if it has ended or may still get one.
 std::optional<std::string> owner_of(pid_t pid);
 
+/// The id of the container of Docker or Podman whose control group has the process; else empty.
+std::string container_of(pid_t pid);
+
 /// Whether the process has another root, so that its paths mean nothing here.
 bool is_in_container(pid_t pid);
 
@@ -34,6 +37,7 @@ struct ProcessSample {
   std::set<std::uint32_t> users{};
   std::set<std::uint32_t> groups{};
   std::set<ino_t> sockets{};
+  std::set<std::string> open_for_writing{};  ///< whatever their names; at most kMostFiles
 };
 /// Of many workers with one program, it looks at only a few.
 void sample_processes(const std::vector<pid_t>& pids, const std::string& member,

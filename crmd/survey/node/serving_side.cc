@@ -77,6 +77,8 @@ class Profiler {
     describe_accounts();
     const std::vector<Listener> listeners = describe_listeners();
     profile_.findings = judge_serving_node(service_, profile_, description_.local_data, listeners);
+    profile_.folders = files_.homes();
+    profile_.open_for_writing = std::move(sample_.open_for_writing);
     return std::move(profile_);
   }
 

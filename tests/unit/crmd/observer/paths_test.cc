@@ -36,6 +36,15 @@ TEST(ObservedPaths, NameADataDirectoryThatCanBeMounted) {
   EXPECT_EQ(data_directory_of("/a.db", {}), "/a.db");
 }
 
+TEST(ObservedPaths, NameTheHomeOfAnApplication_ButNoSystemOrSharedFolder) {
+  EXPECT_EQ(home_of("/home/deploy/app/current/public"), "/home/deploy/app");
+  EXPECT_EQ(home_of("/data/site"), "/data/site");
+  EXPECT_EQ(home_of("/mnt/disk/site/index.html"), "/mnt/disk/site");
+  for (const char* path : {"/home", "/home/deploy", "/data", "/var/lib/x", "/usr/share/x/y",
+                           "/root/.ssh/id", "/data/logs/x", "/data/cache", "/srv/site"})
+    EXPECT_EQ(home_of(path), "") << path;
+}
+
 TEST(ObservedPaths, AreFoundInSettings_WithAnyLineEnd) {
   EXPECT_THAT(mentioned_paths("\xEF\xBB\xBF# /etc/no\r\ncert = </etc/a.pem\r\n;key=/etc/no\n\tmap "
                               "hash:/etc/b; # /no\nurl http://x/y"),
