@@ -4,9 +4,11 @@ systole_core_library(crmd_observer_core
   DEPS crmd_survey_core
 )
 
+add_subdirectory(jobs)
+
 systole_library(crmd_observer
   SOURCES cluster_view.cc file_watch.cc observer.cc open_events.cc unit_keeper.cc
-  DEPS crmd_observer_core crmd_survey_conditions crmd_survey fencing_configuration lib_client lib_cluster
+  DEPS crmd_observer_core crmd_observer_jobs crmd_survey_conditions crmd_survey fencing_configuration lib_client lib_cluster
 )
 
 systole_executable(crmd_observer_main OUTPUT systole-observer

@@ -32,7 +32,8 @@ Observer::Observer(daemon::EventLoop& loop, Multicast multicast)
     : loop_(loop),
       multicast_(std::move(multicast)),
       has_systemd_(access("/run/systemd/system", F_OK) == 0),
-      filter_(last_report()) {
+      filter_(last_report()),
+      jobs_(loop) {
   schedule_round(kFirstRoundDelay);
   if (!has_systemd_) return;
   keeper_.emplace(loop);
@@ -69,6 +70,7 @@ void Observer::on_message(const cluster::Member& sender, std::string_view messag
 void Observer::refresh() {
   caches_.queries.forget();
   if (keeper_) keeper_->forget_answers();
+  jobs_.refresh();
   schedule_round({});
 }
 
@@ -160,6 +162,7 @@ void Observer::report(Survey* survey) {
       found.services.push_back(
           judge_standby(*survey, service, *profile, memories_.of(service.name)));
   }
+  jobs_.add_findings(view_.services(), found);
   const auto now = process::time_since_boot();
   const std::string value =
       model::readiness_value(filter_.apply(std::move(found), view_.facts().accepted, now));

@@ -10,6 +10,7 @@
 #include "crmd/observer/core/exchange.h"
 #include "crmd/observer/core/report_filter.h"
 #include "crmd/observer/file_watch.h"
+#include "crmd/observer/jobs/jobs.h"
 #include "crmd/observer/unit_keeper.h"
 #include "crmd/survey/node/memory_store.h"
 #include "lib/cluster/cluster.h"
@@ -55,6 +56,7 @@ class Observer {
   MemoryStore memories_;
   Exchange exchange_;
   ReportFilter filter_;
+  Jobs jobs_;
   /// The service and the member of each watched owner.
   std::map<std::string, std::pair<std::string, std::string>> owners_;
   std::vector<model::ServiceReadiness> served_;  ///< the entries of the services that run here
