@@ -86,5 +86,6 @@ class Trial:
         for drift, outcome in self.outcomes.items():
             outcome.wrong_answer = site.wrong_answer(drift.service, drift.question or drift.service.question,
                                                      end - time.monotonic())
+            outcome.is_served = not outcome.wrong_answer
         site.run(site.serving, "journalctl --boot --no-pager --lines 200; systole status", check=False)
         return outcomes

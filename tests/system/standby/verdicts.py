@@ -68,19 +68,30 @@ class Outcome:
     in_alert: float | None = None
     is_cleared: bool = False  # the problem has left the status, with an all-clear
     wrong_answer: str = ""  # what the client got after the power cut
+    is_served: bool = False  # the client was asked after the power cut, and got the right answer
 
     @property
     def is_noticed(self) -> bool:
         """Whether both the status and an alert have named it in time."""
         return all(each is not None and each <= NOTICE_SECONDS for each in (self.in_status, self.in_alert))
 
+    @property
+    def has_followed(self) -> bool:
+        """Whether the change has reached the standby by itself. Each kind harms the client unless it does, or is repaired."""
+        return self.is_served and self.in_status is None
+
+    @property
+    def is_handled(self) -> bool:
+        """Whether it has followed, or was noticed."""
+        return self.has_followed or self.is_noticed
+
 
 def missed_targets(outcomes: Sequence[Outcome]) -> list[str]:
     """One sentence for each."""
-    unnoticed = [each.name for each in outcomes if each.is_ordinary and not each.is_noticed]
+    unnoticed = [each.name for each in outcomes if each.is_ordinary and not each.is_handled]
     missed = [f"{len(unnoticed)} kinds were not noticed: {', '.join(unnoticed)}"] if len(unnoticed) > MOST_UNNOTICED else []
     for each in outcomes:
-        if not each.is_noticed and not each.is_ordinary:
+        if not each.is_handled and not each.is_ordinary:
             missed.append(f"{each.name} was not noticed")
         if each.is_noticed and not each.is_cleared:
             missed.append(f"{each.name} had no all-clear after its repair")
@@ -94,9 +105,10 @@ def table(outcomes: Sequence[Outcome]) -> str:
     def seconds(value: float | None) -> str:
         return "no" if value is None else f"{value:.0f} s"
 
-    ordinary = [each.is_noticed for each in outcomes if each.is_ordinary]
+    ordinary = [each.is_handled for each in outcomes if each.is_ordinary]
     return "\n".join([
         "| drift | status | alert | all-clear | client after the power cut |", "|---|---|---|---|---|",
-        *(f"| {each.name} | {seconds(each.in_status)} | {seconds(each.in_alert)} | {'yes' if each.is_cleared else 'no'} "
+        *(f"| {each.name} | {'followed' if each.has_followed else seconds(each.in_status)} | {seconds(each.in_alert)} "
+          f"| {'yes' if each.is_cleared else 'no'} "
           f"| {'wrong: ' + each.wrong_answer if each.wrong_answer else 'served'} |" for each in outcomes),
-        "", f"{sum(ordinary)} of {len(ordinary)} kinds of drift of ordinary applications were noticed."])
+        "", f"{sum(ordinary)} of {len(ordinary)} kinds of drift of ordinary applications followed or were noticed."])
