@@ -194,6 +194,12 @@ long_standby() { # drift between the nodes of ten real services, its repair, and
     ./dev bench standby --packages build/package
 }
 
+long_month() { # a month in the life of an office server with its recipes, and some of its steps on real mirrors
+    (verb_package)
+    go_on ./dev bench standby month --packages build/package
+    ./dev bench standby month --packages build/package --mirror --steps deployment new-customer renewal major-upgrade
+}
+
 long_soak() { # the audits of the exerciser, and 50 of its steps on two nodes and on five
     go_on ./dev soak --self-test
     ./dev soak --seed "$(first_seed)" --steps 50

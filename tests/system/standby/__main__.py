@@ -5,11 +5,13 @@ The parts:
   changes    drift from edits, new accounts and updates on one node
   disk       a standby whose system disk is read-only
   mistakes   drift from removed things, wrong settings and data in the wrong place
+  month      a month in the life of an office server, with a power cut after each step; it runs only if it is named, and alone
   cost       the processor time and memory of the observer; it needs an idle host, and runs only if it is named
   set-up     nothing but the services, for use with --keep
 
 WORK/standby/log has each command with its output. While the machines run, WORK/standby/node1, node2 and client run a shell
 command on them:  build/roots/standby/node1 'systole status'
+The month has the folder WORK/month instead, or WORK/month-mirror.
 """
 
 import argparse
@@ -21,6 +23,7 @@ import sys
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.system.standby import applications, controls, cost, drifts, layers, verdicts
+from tests.system.standby.month import part as month
 from tests.system.standby.site import StandbySite, create_cluster, new_site, say
 from tests.system.standby.trial import Trial
 
@@ -34,6 +37,10 @@ def parse_arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", metavar="PART", default=DEFAULT_PARTS)
     parser.add_argument("--rows", nargs="+", metavar="ROW", choices=ROWS, default=ROWS, help="only these of: %(choices)s")
+    parser.add_argument("--steps", nargs="*", metavar="STEP", choices=month.STEPS, default=month.STEPS,
+                        help="only these steps of the month: %(choices)s")
+    parser.add_argument("--mirror", action="store_true", help="run the month on user-mode Linux, with real mirrors")
+    parser.add_argument("--folder", help="another folder in WORK, so that two months can run at once after the first has begun")
     parser.add_argument("--packages", type=pathlib.Path, default="build/package", help="the folder with packages for Debian 12")
     parser.add_argument("--stage", type=pathlib.Path, help="an installed build, which is copied over the packages' files")
     parser.add_argument("--work", type=pathlib.Path, default="build/roots", help="where the roots are kept between runs")
@@ -42,8 +49,10 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--files", type=int, default=1_000_000, help="the number of files that the largest service opens")
     parser.add_argument("--keep", action="store_true", help="keep the machines after the last part or an error, until Ctrl-C")
     arguments = parser.parse_args()
-    if unknown := set(arguments.parts) - {*DEFAULT_PARTS, "cost", "set-up"}:
+    if unknown := set(arguments.parts) - {*DEFAULT_PARTS, "month", "cost", "set-up"}:
         parser.error(f"unknown part: {', '.join(sorted(unknown))}")
+    if "month" in arguments.parts and len(arguments.parts) > 1:
+        parser.error("the month has machines of its own, so run it alone")
     if not any(arguments.packages.glob("systole*.deb")):
         parser.error(f"no packages in {arguments.packages}: ./dev package builds them")
     if arguments.stage and not (arguments.stage / "usr").is_dir():
@@ -72,7 +81,7 @@ class Benchmark:
             self.outcomes += outcomes
             if self.parts:
                 print(verdicts.table(outcomes), flush=True)
-            if any(each.wrong_answer or not each.is_cleared for each in outcomes):
+            if any(each.wrong_answer or not (each.is_cleared or each.has_followed) for each in outcomes):
                 return False
             site.rejoin()
         return True
@@ -124,7 +133,8 @@ def main() -> int:
     roots.enter_mount_namespace()
     # The machines would outlive a process that ends without unwinding.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    folder = arguments.work.resolve() / "standby"
+    is_month = "month" in arguments.parts
+    folder = arguments.work.resolve() / (arguments.folder or (month.folder_name(arguments) if is_month else "standby"))
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / "log").open("a") as log:
         try:
@@ -134,6 +144,8 @@ def main() -> int:
         log.truncate(0)
         packages = [each for each in sorted(arguments.packages.glob("systole*.deb")) if "dbgsym" not in each.name]
         try:
+            if is_month:
+                return month.run(arguments, folder, packages)
             below = layers.of_machines(roots.work_folder(folder.parent, "12"), packages, arguments.stage)
             return Benchmark(arguments).run(folder, below)
         except KeyboardInterrupt:

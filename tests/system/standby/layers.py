@@ -81,14 +81,18 @@ def without_product(work: pathlib.Path, number: int) -> Layers:
     return layers
 
 
-def of_machines(work: pathlib.Path, packages: Sequence[pathlib.Path], stage: pathlib.Path | None) -> list[Layers]:
-    """The layers of node1, node2 and the client."""
-    nodes = [layer(work, f"product-{number}", without_product(work, number), [each.read_bytes() for each in packages],
-                   functools.partial(install_product, packages)) for number in (1, 2)]
-    # A layer must not change while it is mounted, and the next build would change the stage itself.
-    top = work / "standby-stage"
+def stage_layer(top: pathlib.Path, stage: pathlib.Path | None) -> pathlib.Path:
+    """Copies a stage to `top`. A layer must not change while it is mounted, and the next build would change the stage itself."""
     shutil.rmtree(top, ignore_errors=True)
     top.mkdir()
     if stage:
         roots.run("cp", "-a", stage / "usr", top)
+    return top
+
+
+def of_machines(work: pathlib.Path, packages: Sequence[pathlib.Path], stage: pathlib.Path | None) -> list[Layers]:
+    """The layers of node1, node2 and the client."""
+    nodes = [layer(work, f"product-{number}", without_product(work, number), [each.read_bytes() for each in packages],
+                   functools.partial(install_product, packages)) for number in (1, 2)]
+    top = stage_layer(work / "standby-stage", stage)
     return [*([top, *each] for each in nodes), without_product(work, 1)]

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import pathlib
 import re
 import shlex
@@ -59,6 +60,25 @@ def run_through_shutdown(machine: machines.Machine, *words: str) -> "subprocess.
     raise labs.LabError(f"a command on {machine.name} has not ended: {shlex.join(words)}")
 
 
+def record(folder: pathlib.Path, typed: str, done: "subprocess.CompletedProcess[str]", check: bool) -> None:
+    """Appends a script and its output to the log. With `check`, a failure is an error."""
+    text = f"{typed}\n{done.stdout}[exit {done.returncode}]"
+    with (folder / "log").open("a") as log:
+        print(time.strftime("%T"), text, file=log)
+    if check and done.returncode != 0:
+        raise labs.LabError(text)
+
+
+def write_entry_scripts(folder: pathlib.Path, members: Sequence[labs.Computer]) -> None:
+    """Lets a person run commands on both nodes and the client, until their next boot."""
+    for name, machine in zip(("node1", "node2", "client"), members):
+        script = folder / name
+        # The network namespaces of a lab have names only among this program's mounts.
+        command = ["nsenter", "--mount", "--target", str(os.getpid()), *machine.command("bash", "-c")]
+        script.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "${{*:-bash}}"\n')
+        script.chmod(0o755)
+
+
 class StandbySite(rack.Rack):
     """All services run on `serving`. The file `log` in `folder` has every script with its output."""
 
@@ -68,25 +88,14 @@ class StandbySite(rack.Rack):
         self.serving, self.standby = self.nodes
         self.services: list[Application] = []
         self.has_broken_disk: machines.Machine | None = None
-        self.write_entry_scripts()
-
-    def write_entry_scripts(self) -> None:
-        """Lets a person run commands on the machines."""
-        for name, machine in zip(("node1", "node2", "client"), (*self.nodes, self.hub)):
-            script = self.folder / name
-            script.write_text(f'#!/bin/sh\nexec {shlex.join(machine.command("bash", "-c"))} "${{*:-bash}}"\n')
-            script.chmod(0o755)
+        write_entry_scripts(self.folder, [*self.nodes, self.hub])
 
     def run(self, machine: machines.Machine, script: str, service: Application | None = None,
             check: bool = True) -> "subprocess.CompletedProcess[str]":
         """Runs a script until its first error. $HOST is the address of `service`, and $OWN that of the machine."""
         done = run_through_shutdown(machine, "env", f"HOST={service.address if service else ''}",
                                     f"OWN={rack.NETWORK}.1{machine.number}", "bash", "-ec", script)
-        record = f"{machine.name}# {script}\n{done.stdout}[exit {done.returncode}]"
-        with (self.folder / "log").open("a") as log:
-            print(time.strftime("%T"), record, file=log)
-        if check and done.returncode != 0:
-            raise labs.LabError(record)
+        record(self.folder, f"{machine.name}# {script}", done, check)
         return done
 
     def wrong_answer(self, service: Application, question: Question, seconds: float = 0) -> str:
@@ -214,7 +223,7 @@ class StandbySite(rack.Rack):
             roots.run("mount", "-o", DISK_OPTIONS, image, disk)
             roots.run("mount", "--bind", self.folder / "power", node.root.mount().file("/power"))
         super().boot(node)
-        self.write_entry_scripts()
+        write_entry_scripts(self.folder, [*self.nodes, self.hub])
 
 
 @contextlib.contextmanager
