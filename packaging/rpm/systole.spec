@@ -231,6 +231,7 @@ fi
 %{_sbindir}/fence_*
 %{_sbindir}/pacemakerd
 %{_prefix}/lib/sysctl.d/60-systole.conf
+%{_prefix}/lib/systole
 %{_unitdir}/corosync.service.d
 %{_unitdir}/drbd.service.d
 %{_unitdir}/pacemaker.service

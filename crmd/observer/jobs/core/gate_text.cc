@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "crmd/observer/jobs/core/job_files.h"
+#include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 
 namespace systole::observer {
@@ -112,6 +113,15 @@ std::string gate_table(std::string_view job, std::string_view content) {
 
 }  // namespace
 
+bool is_system_command(std::string_view command) {
+  return command.contains("/run/systemd/system") ||
+         (command.contains("run-parts") && command.contains("/etc/cron."));
+}
+
+std::string command_id(std::string_view command) {
+  return base::cat(base::fnv1a(base::trim(command)));
+}
+
 std::vector<CronEntry> read_table(std::string_view job, std::string_view content) {
   std::vector<CronEntry> entries;
   std::vector<std::string> variables;
@@ -130,7 +140,8 @@ std::vector<CronEntry> read_table(std::string_view job, std::string_view content
                                                                 : take_field(rest)),
                     "", "", variables, has_shell && has_name};
     split_command(rest, entry);
-    if (!entry.command.empty()) entries.push_back(std::move(entry));
+    if (!entry.command.empty() && !is_system_command(entry.command))
+      entries.push_back(std::move(entry));
   }
   return entries;
 }

@@ -25,6 +25,13 @@ struct CronEntry {
   bool is_gated = false;
 };
 
+/// Whether a command only starts the scripts of cron, or stands in for a timer on machines without
+/// systemd. It is no job, and passes the gate on every node.
+bool is_system_command(std::string_view command);
+/// What tells the commands of one table apart, on all nodes.
+std::string command_id(std::string_view command);
+
+/// Leaves out the commands for which is_system_command() holds.
 std::vector<CronEntry> read_table(std::string_view job, std::string_view content);
 
 /// Whether any part of the file has the gate.

@@ -9,11 +9,15 @@
 namespace systole::observer {
 
 /// The program that decides whether a job runs on this node.
-inline constexpr std::string_view kGateProgram = "/usr/sbin/systole-job";
+inline constexpr std::string_view kGateProgram = "/usr/lib/systole/systole-job";
 inline constexpr std::string_view kCrontabPrefix = "crontab:";
 inline constexpr std::string_view kCrontabFolder = "/var/spool/cron/crontabs";
 /// The drop-in that puts the gate before the unit of a timer.
 inline constexpr std::string_view kGateDropIn = "50-systole-job.conf";
+
+/// The meta attribute of a service that lists its jobs, with blanks between them. No action depends
+/// on a meta attribute with an unknown name, so a change of it restarts nothing.
+inline constexpr std::string_view kJobsAttribute = "systole-jobs-1";
 
 enum class JobForm : unsigned char {
   kSystemTable,  ///< /etc/crontab, or a file in /etc/cron.d
