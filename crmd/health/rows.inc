@@ -4,7 +4,7 @@
 // PROBLEM(id, severity, alert, traits, subject, function, risk, repair)
 //   degrades the cluster. Its function is in this folder, and is called for each subject.
 // OBSERVED(id, severity, risk)
-//   is a rule of the observer. It degrades the cluster through standby-not-ready or node-not-ready.
+//   is a rule of the observer. It degrades the cluster through standby-not-ready, node-not-ready or job-problem.
 // ADVICE(id, severity, traits, function)
 //   does not degrade the cluster. Its function is in crmd/admin/cli/check, because it needs the
 //   survey of that command.
@@ -144,6 +144,8 @@ PROBLEM("no-failover", kWarning, kIfLasting, {}, Finding, find_impossible_failov
         "The service stops if its node fails.", "Correct that, or suppress the finding if it is intended.")
 PROBLEM("standby-not-ready", kWarning, kSoon, kOfAnyNode, Finding, find_unready_standby,
         kMayDiffer, "Correct that, or suppress the finding if it does no harm.")
+PROBLEM("job-problem", kWarning, kSoon, {}, Finding, find_job_problem,
+        "The job's work is not done, now or after a failover.", "Correct that, or suppress the finding if it does no harm.")
 OBSERVED("port-taken", kError, kMayDiffer)
 OBSERVED("address-missing", kError, kMayDiffer)
 OBSERVED("network-missing", kError, kMayDiffer)

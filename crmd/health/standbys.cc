@@ -25,7 +25,15 @@ Found of_finding(const Finding& finding, Finding::Kind kind, std::string_view ve
 }  // namespace
 
 Found find_unready_node(const View&, const Finding& finding) {
+  if (finding.rule.starts_with("job-")) return {};
   return of_finding(finding, Finding::Kind::kOfNode, " is not ready for a failover: ");
+}
+
+Found find_job_problem(const View&, const Finding& finding) {
+  if (!finding.rule.starts_with("job-")) return {};
+  Found found = of_finding(finding, Finding::Kind::kOfNode, "");
+  if (found) found->text = finding.text;
+  return found;
 }
 
 Found find_impossible_failover(const View&, const Finding& finding) {

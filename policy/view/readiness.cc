@@ -36,8 +36,14 @@ std::vector<Observation> read_observations(const Status& status, View& view) {
     if (node.state != NodeState::kOnline || node.only_votes) continue;
     const model::ReadinessReport report = model::parse_readiness_value(
         status.nodes[i].attributes.value_or(model::kReadinessAttribute, ""));
-    observations[i].has_node_finding =
-        add_findings(report.of_node, {.kind = Finding::Kind::kOfNode, .node = node.name}, view);
+    // A job keeps no node from taking a service over.
+    model::ReadinessFindings of_jobs;
+    model::ReadinessFindings others;
+    for (const model::ReadinessFinding& each : report.of_node)
+      (each.rule.starts_with("job-") ? of_jobs : others).push_back(each);
+    const Finding shown{.kind = Finding::Kind::kOfNode, .node = node.name};
+    observations[i].has_node_finding = add_findings(others, shown, view);
+    add_findings(of_jobs, shown, view);
     for (const model::ServiceReadiness& each : report.services) {
       observations[i].services.emplace(each.service, each);
       node.is_observed = node.is_observed || each.is_complete;

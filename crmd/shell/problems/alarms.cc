@@ -166,7 +166,7 @@ bool is_mirror_watched(const View& view, const Key& key) {
 }
 
 bool is_finding_watched(const View& view, const Key& key, const view::Node* node) {
-  if (key.task == "node-not-ready") {
+  if (key.task == "node-not-ready" || key.task == "job-problem") {
     // An observer that has neither a finding nor a service to compare publishes nothing.
     return node == nullptr || node->is_observed ||
            std::ranges::all_of(view.services, &view::Service::is_compared);

@@ -170,6 +170,7 @@ std::map<std::string_view, Change> causes() {
        }},
       {"no-failover", finding(Finding::Kind::kNoFailover, "no-failover")},
       {"standby-not-ready", finding(Finding::Kind::kOfService, "rule-of-a-later-release")},
+      {"job-problem", finding(Finding::Kind::kOfNode, "job-failed")},
       {"node-not-ready", finding(Finding::Kind::kOfNode, "rule-of-a-later-release")}};
 }
 
