@@ -22,7 +22,7 @@ CORE_PARTS = [f"crmd/core/{part}" for part in
 COMMAND_PARTS = ["crmd/admin/machines", "crmd/admin/change", "crmd/admin/mirrors", "crmd/admin/fences",
                  "crmd/admin/services", "crmd/admin/backups"]
 BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native",
-                  "crmd/survey"]
+                  "crmd/survey", "crmd/observer/jobs/core"]
 
 # Folder -> folders whose headers it may include (itself always). The longest matching prefix holds.
 LAYERS = {

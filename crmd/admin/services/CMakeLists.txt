@@ -14,6 +14,8 @@ systole_library(crmd_admin_services
     engine.cc
     file_copies.cc
     first_start.cc
+    job_copy.cc
+    jobs.cc
     kinds.cc
     large_file.cc
     mirror_directories.cc
@@ -47,7 +49,7 @@ systole_library(crmd_admin_services
     comparison.cc
     guest_definition.cc
     standby_review.cc
-  DEPS agents_native_health_target crmd_admin_mirrors crmd_survey_request
+  DEPS agents_native_health_target crmd_admin_mirrors crmd_observer_jobs_core crmd_survey_request
   SYSTEM ${SYSTOLE_YAML_CPP}
 )
 systole_sources_with_exceptions(file/yaml_tree.cc)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/optional_members.h"
 #include "crmd/admin/services/wishes.h"
@@ -195,7 +196,9 @@ base::Result<Service> rebuilt(const Service& present, const Words& words, Intent
   const auto wishes = plan_wishes(present.name, words);
   auto slots = wishes ? arrange(present, *wishes, intent) : wishes.error();
   if (!slots) return slots.error();
-  Service service{present.name, Service::Form::kGroup, {}, relations_in(words)};
+  const auto jobs = jobs_in(words);
+  if (!jobs) return jobs.error();
+  Service service{present.name, Service::Form::kGroup, {}, relations_in(words), *jobs};
   if (present.form == Service::Form::kOther) {
     service.form = present.form;
     if (slots->empty() && !words.has(kStateless)) return service;
@@ -231,6 +234,17 @@ bool is_called(const Member& member, const std::string& word) {
           member.parameter("url") == word || (member.identity() == word && !is_named_like_service));
 }
 
+/// As a new member, a timer would restart the members and the services that come after it.
+Words with_timers_as_jobs(const Service& present, Words words) {
+  for (const std::string& unit : words.values(kUnit)) {
+    const auto is_it = [&](const Member& each) { return is_called(each, unit); };
+    if (!unit.ends_with(".timer") || std::ranges::any_of(present.members, is_it)) continue;
+    words.remove(kUnit, unit);
+    words.add(kJob, unit);
+  }
+  return words;
+}
+
 /// For one of several hosts, clients or real servers.
 bool remove_value_of_word(Words& words, const std::string& value) {
   return std::ranges::any_of(all_kinds(), [&](const Kind* kind) {
@@ -250,6 +264,7 @@ Description describe(const Service& service) {
     }
   }
   Words& words = description.words;
+  for (const std::string& job : service.jobs) words.add(kJob, job);
   if (service.is_stateless()) words.add(kStateless, "");
   if (service.relations.prefer) words.add(kPrefer, *service.relations.prefer);
   for (const std::string& other : service.relations.with) words.add(kWith, other);
@@ -288,7 +303,9 @@ base::Result<Service> as_added(const Service& present, const Words& words) {
     for (const auto& [name, value] : wishes[i].notes)
       service.members[matches[i] - present.members.data()].notes[name] = value;
   }
-  service.relations = relations_in(merged(describe(present).words, words));
+  const Words all = merged(describe(present).words, words);
+  service.relations = relations_in(all);
+  service.jobs = jobs_in(all).value_or({});
   return service;
 }
 
@@ -302,10 +319,10 @@ base::Result<Service> as_changed(const Service& present, const Words& added,
   for (const std::string& word : removed) {
     const auto found = std::ranges::find_if(
         rest.members, [&](const Member& each) { return is_called(each, word); });
-    if (found == rest.members.end()) {
-      values.push_back(word);
-    } else {
+    if (found != rest.members.end()) {
       rest.members.erase(found);
+    } else if (std::erase(rest.jobs, job_called(word)) == 0) {
+      values.push_back(word);
     }
   }
   rest = with_wished_options(std::move(rest), added, Fit::kFulfilled);
@@ -319,7 +336,8 @@ base::Result<Service> as_changed(const Service& present, const Words& added,
     return {base::Errc::kNotFound,
             base::cat(present.name, " has no member '", value, "'; see systole service show")};
   }
-  auto changed = rebuilt(rest, merged(std::move(words), added), Intent::kAddition);
+  auto changed = rebuilt(rest, merged(std::move(words), with_timers_as_jobs(present, added)),
+                         Intent::kAddition);
   if (changed) take_places_of_removed(present, *changed);
   return changed;
 }

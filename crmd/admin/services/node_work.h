@@ -71,6 +71,8 @@ struct Work {
   std::set<std::string> paused;
   /// For the plan: the programs that the steps stop, such as "nginx.service on node1".
   std::vector<std::string> stopped;
+  /// The jobs on the command line. The nodes are examined for them even if the service has them.
+  std::set<std::string> named_jobs;
   std::set<std::string> new_mirror_disks;
   std::string new_mirror_files;  ///< their texts
   change::PhasedSteps steps;

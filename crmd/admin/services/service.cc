@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/services/claims.h"
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/kind.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
@@ -96,6 +97,7 @@ base::Result<Service> read_service(xml::Element configuration, const std::string
   }
   service.form = resource->is("group") ? Service::Form::kGroup : Service::Form::kOther;
   service.relations = read_relations(configuration, name);
+  service.jobs = read_jobs(*resource);
   if (service.form != Service::Form::kGroup) return service;
   for (const xml::Element each : resource->children("primitive"))
     service.members.push_back(read_member(each));

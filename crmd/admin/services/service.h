@@ -49,6 +49,7 @@ struct Service {
   /// Those of the group are in the order in which they start.
   std::vector<Member> members{};
   Relations relations{};
+  std::vector<std::string> jobs{};  ///< sorted; see jobs.h
 
   /// Null if there is none.
   const Member* first(model::AgentRole role) const;

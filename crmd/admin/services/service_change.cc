@@ -4,6 +4,7 @@
 
 #include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/services/agent_text.h"
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/service_index.h"
 #include "crmd/admin/services/stopping.h"
@@ -117,6 +118,7 @@ base::Result<void> ServiceChange::add(xml::Element configuration, Difference dif
   }
   base::Result<void> done = complete_members(
       {difference.before, difference.after, review_.nodes(), review_.work()}, metadata_);
+  if (done) done = plan_jobs(configuration, difference, review_.nodes(), review_.work());
   if (!done) return done;
   first_starts_.add(difference);
   differences_.push_back(std::move(difference));

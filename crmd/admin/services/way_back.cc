@@ -4,6 +4,7 @@
 
 #include "crmd/admin/change/subject.h"
 #include "crmd/admin/mirrors/directory.h"
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/service_change.h"
 #include "crmd/admin/services/stopping.h"
@@ -92,6 +93,15 @@ class PlainService {
         preview.warnings.push_back(cat(member.id, " needs the cluster, and stays stopped."));
       }
       machines::append(starts_, *std::move(steps));
+    }
+    std::vector<std::string> jobs = service_.jobs;
+    for (const Member& member : service_.members) {
+      if (member.agent.type.ends_with(".timer")) jobs.push_back(member.agent.type);
+    }
+    edit_.nodes().leave_out_voters(preview.configuration.root());
+    for (const std::string& job : jobs) {
+      preview.warnings.push_back(cat("Then only ", node_.name(), " keeps and runs ", job, "."));
+      machines::append(starts_, release_job(job, node_.name(), edit_.nodes()));
     }
     return {};
   }

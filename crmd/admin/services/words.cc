@@ -32,7 +32,7 @@ std::vector<Word> all_words() {
     const std::vector<Word> own = kind->words();
     words.insert(words.end(), own.begin(), own.end());
   }
-  words.insert(words.end(), {kStateless, kPrefer, kWith, kApartFrom, kAfter});
+  words.insert(words.end(), {kJob, kStateless, kPrefer, kWith, kApartFrom, kAfter});
   return words;
 }
 

@@ -24,8 +24,13 @@ struct Word {
 
 // The words that belong to no kind of member, or that several kinds read.
 inline constexpr Word kAddress{{"address", 'a', "IP[/PREFIX][/NIC]", "Add an IP address"}};
+inline constexpr Word kUnit{{"unit", 'u', "UNIT", "Run a unit of systemd"}};
 inline constexpr Word kCheck{
     {"check", 0, "URL", "Recover the service when this http, https\nor tcp URL does not answer"}};
+inline constexpr Word kJob{
+    {"job", 0, "JOB", "Run this cron job or timer only on the\nnode that has the service"}};
+/// The value of kJob that keeps `service add` from adding the jobs that it finds.
+inline constexpr std::string_view kNoJob = "none";
 inline constexpr Word kStateless{
     {"stateless", 0, "", "Fail over without fencing; for services\nwithout shared data"},
     Word::Form::kFlag};

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "crmd/admin/services/claims.h"
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/admin/services/optional_members.h"
 #include "crmd/admin/services/service_index.h"
@@ -172,7 +173,7 @@ base::Result<void> write_differences(xml::Element configuration,
     if (each.is_removal()) continue;
     if (auto done = write_relations(index, each.after); !done) return done;
   }
-  return {};
+  return write_jobs(configuration, differences);
 }
 
 }  // namespace systole::crmd::services

@@ -16,6 +16,7 @@
 #include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/machines/timeouts.h"
 #include "crmd/admin/services/cluster_files.h"
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/kind.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/prediction/new_outages.h"
@@ -160,6 +161,11 @@ Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Ru
   if (done)
     done =
         machines::complete_conditions(newcomer, cib->root().first_child("configuration"), runner);
+  const auto jobs =
+      done ? services::copy_jobs(member, newcomer, cib->root().first_child("configuration"))
+           : done.error();
+  if (!jobs) return jobs.error();
+  if (!jobs->empty()) done = runner.run(*jobs);
   return done ? services::release_resources(newcomer, cib->root().first_child("configuration"),
                                             runner)
               : done;

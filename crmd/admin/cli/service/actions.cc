@@ -1,7 +1,10 @@
 #include "crmd/admin/cli/service/actions.h"
 
+#include <algorithm>
+
 #include "crmd/admin/machines/start_conditions.h"
 #include "crmd/admin/services/description.h"
+#include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/mirror_directories.h"
 #include "crmd/admin/services/service_change.h"
 #include "crmd/admin/services/stopping.h"
@@ -22,10 +25,15 @@ base::Result<void> plan_difference(const facts::Source& source, const std::strin
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration)
     return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
+  work.review().nodes().leave_out_voters(configuration);
   const auto before = services::read_service(configuration, name);
   const auto after = before ? derive(*before) : before;
   const auto added = after ? work.add(configuration, {*before, *after}) : after.error();
   return added ? added : work.review().runner().explain(added.error());
+}
+
+void note_named_jobs(const services::Words& words, services::ServiceChange& work) {
+  work.review().work().named_jobs.insert_range(services::jobs_in(words).value_or({}));
 }
 
 void describe_removal(const services::Service& present, const std::string& name,
@@ -33,6 +41,10 @@ void describe_removal(const services::Service& present, const std::string& name,
   plan.warnings.push_back(present.form == services::Service::Form::kAbsent
                               ? base::cat("There is no resource ", name, ".")
                               : base::cat(name, " is then deleted, with its constraints."));
+  if (!present.jobs.empty()) {
+    plan.warnings.push_back(base::cat(
+        "Its jobs stay on the nodes, but do not run: ", base::join(present.jobs, ", "), "."));
+  }
   if (const services::Member* mirror = present.first(model::AgentRole::kMirror)) {
     plan.warnings.push_back(
         base::cat("The mirror keeps its data. The same 'service add' brings them back",
@@ -56,7 +68,13 @@ base::Result<int> add_service(cli::Call& call, change::Application& application,
         // An earlier run may have been forced while a node could not be reached.
         for (const services::Member& member : present.members)
           work.review().examine_again(member.id);
-        return services::as_added(present, services::read_words(call));
+        const services::Words words = services::read_words(call);
+        note_named_jobs(words, work);
+        auto service = services::as_added(present, words);
+        if (service && present.form == services::Service::Form::kAbsent &&
+            !std::ranges::contains(words.values(services::kJob), services::kNoJob))
+          services::propose_jobs(*service, work.review().nodes(), work.review().work());
+        return service;
       });
   return planned ? work.apply(application) : planned.error();
 }
@@ -67,6 +85,7 @@ base::Result<int> change_service(cli::Call& call, change::Application& applicati
   if (added.empty() && !call.has(kRemove) && !call.has(kIndependentOf))
     return {base::Errc::kUsage, "say what to change; see systole service change --help"};
   services::ServiceChange work(call, application.source());
+  note_named_jobs(added, work);
   const auto planned =
       plan_difference(application.source(), name, work, [&](services::Service present) {
         services::Relations& relations = present.relations;

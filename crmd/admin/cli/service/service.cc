@@ -28,7 +28,11 @@ constexpr std::string_view kAddIntroduction =
     "fails, the command takes its steps back.\n"
     "\n"
     "A service with --stateless needs no fence device and no quorum, and does not wait for a\n"
-    "fencing. It can run twice during a split of the network, so it cannot have mounts.";
+    "fencing. It can run twice during a split of the network, so it cannot have mounts.\n"
+    "\n"
+    "--job takes a file such as /etc/cron.d/NAME, crontab:USER, or NAME.timer. The command also "
+    "adds\n"
+    "the jobs that seem to belong to the service, unless it gets --job none.";
 
 constexpr std::string_view kAddExamples =
     "Examples:\n"

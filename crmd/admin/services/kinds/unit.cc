@@ -15,8 +15,6 @@
 namespace systole::crmd::services {
 namespace {
 
-constexpr Word kUnit{{"unit", 'u', "UNIT", "Run a unit of systemd"}};
-
 std::string short_unit_name(const std::string& text) {
   std::string unit = ocf::unit_name(text);
   if (unit.ends_with(ocf::kServiceSuffix)) unit.resize(unit.size() - ocf::kServiceSuffix.size());
@@ -58,7 +56,7 @@ void object_to_unit(const machines::UnitReport& report, Work& work) {
   } else if (unit.value("Type") == "oneshot" && unit.value("RemainAfterExit") == "no") {
     work.objections.insert(base::cat(unit.id(),
                                      " ends by itself, which counts as a failure; give its timer "
-                                     "to --unit, or set RemainAfterExit=yes"));
+                                     "to --job, or set RemainAfterExit=yes"));
   }
   if (unit.has_unlimited("stop") || unit.value("SendSIGKILL") == "no") {
     work.warnings.insert(

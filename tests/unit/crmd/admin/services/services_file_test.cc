@@ -359,5 +359,19 @@ TEST(ChangedService, IsNeverStatelessWithAMount) {
   EXPECT_THAT(cluster.change("proxy", "unit: srv.mount"), HasSubstr("does not allow mounts"));
 }
 
+TEST(ServiceJobs, AreKeptWithoutAMember) {
+  const Configured cluster;
+  ASSERT_EQ(cluster.apply(cat(kHead, kWeb, "  db: {unit: db}\n")), "");
+  const Service before = cluster.service("web");
+  ASSERT_EQ(cluster.change("web", "job: /var/spool/cron/crontabs/www, unit: bill.timer"), "");
+  EXPECT_TRUE(have_same_members(before, cluster.service("web")));
+  EXPECT_THAT(cluster.service("web").jobs, testing::ElementsAre("bill.timer", "crontab:www"));
+  cluster.expect_round_trip();
+  EXPECT_THAT(cluster.change("db", "job: /etc/passwd"), HasSubstr("is not a job"));
+  ASSERT_EQ(cluster.change("web", "", {"crontab:www"}), "");
+  EXPECT_THAT(cluster.service("web").jobs, testing::ElementsAre("bill.timer"));
+  EXPECT_THAT(cluster.change("db", "job: bill.timer"), HasSubstr("belongs to web"));
+}
+
 }  // namespace
 }  // namespace systole::crmd::services
