@@ -111,6 +111,7 @@ def persistent_timer(site: rack.Rack) -> None:
     site.pull_plug(first)
     time.sleep(due + 5 - time.time())
     site.boot(first)
+    site.plug_in(first)
     machines.wait_until(lambda: "Skipping the job" in first.ask("journalctl -b -u bill"), 60, "the timer elapses on node1")
     machines.wait_until(lambda: first.succeeds(f"systole move web node1 {FORCED}"), 120, "the move")
     time.sleep(15)
@@ -123,6 +124,7 @@ def power_cut(site: rack.Rack) -> None:
     site.pull_plug(site.nodes[0])
     expect_runs(site, "node2")
     site.boot(site.nodes[0])
+    site.plug_in(site.nodes[0])
     machines.wait_until(lambda: [each["state"] for each in site.nodes[1].status()["nodes"]] == ["online"] * 2, 120, "node1 is back")
 
 

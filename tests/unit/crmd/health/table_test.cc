@@ -170,7 +170,7 @@ std::map<std::string_view, Change> causes() {
        }},
       {"no-failover", finding(Finding::Kind::kNoFailover, "no-failover")},
       {"standby-not-ready", finding(Finding::Kind::kOfService, "rule-of-a-later-release")},
-      {"job-problem", finding(Finding::Kind::kOfNode, "job-failed")},
+      {"job-problem", finding(Finding::Kind::kOfNode, "job-of-a-later-release")},
       {"node-not-ready", finding(Finding::Kind::kOfNode, "rule-of-a-later-release")}};
 }
 
@@ -257,8 +257,8 @@ TEST(Table, TheStatusAndCheckAgree_OnEachRuleOfTheObserver) {
         "</instance_attributes></transient_attributes></node_state>");
     example.problems.reset();
     example.with_facts([&](const check_command::Facts& facts) {
-      EXPECT_EQ(std::ranges::count(facts.problems, "node-not-ready", &Problem::id), 1)
-          << example.found();
+      const char* kind = rule.starts_with("job-") ? "job-problem" : "node-not-ready";
+      EXPECT_EQ(std::ranges::count(facts.problems, kind, &Problem::id), 1) << example.found();
       EXPECT_EQ(std::ranges::count(check_command::run_rules(facts, {}), rule,
                                    &check_command::Finding::id),
                 1);
