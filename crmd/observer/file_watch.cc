@@ -26,20 +26,11 @@ constexpr milliseconds kBatchTime{1};
 constexpr microseconds kHiddenBatchCost{50};
 /// The kernel does not reuse a process id this quickly.
 constexpr milliseconds kOwnerLifetime{1000};
-/// Stands for the owner of a container's process. No unit or resource has this name.
-constexpr std::string_view kAnyContainer = "a container";
 
 microseconds thread_time() {
   timespec time{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
   return std::chrono::seconds(time.tv_sec) + microseconds(time.tv_nsec / 1000);
-}
-
-bool is_managed_unit(const std::string& unit) {
-  const std::string drop_in =
-      base::cat(model::kAdministratorsUnits, "/", unit, ".d/", model::kConditionDropIn);
-  return access(drop_in.c_str(), F_OK) == 0 ||
-         access(model::permit_path(model::kClaimPermits, unit).c_str(), F_OK) == 0;
 }
 
 }  // namespace
@@ -68,6 +59,10 @@ FileWatch::~FileWatch() {
 bool FileWatch::configure(WatchedMounts mounts, std::set<std::string> owners) {
   const std::lock_guard lock(mutex_);
   owners_ = std::move(owners);
+  // Each start of a container makes a new owner, and most belong to no service.
+  std::erase_if(seen_, [&](const auto& each) {
+    return each.first.starts_with(kContainerOwner) && !owners_.contains(each.first);
+  });
   if (mounts != mounts_) events_.unmark();
   mounts_ = std::move(mounts);
   // A file system that was mounted again has lost its mark.
@@ -99,17 +94,25 @@ void FileWatch::run() {
     read_events();
     const milliseconds now = process::time_since_boot();
     const microseconds before = std::exchange(spent_, thread_time());
-    const bool has_budget = budget_.spend(spent_ - before + kHiddenBatchCost, now);
-    if (!has_budget) {
-      events_.unmark();
-      paused_until_ = now + std::chrono::duration_cast<milliseconds>(WatchBudget::kPause);
-    } else if (paused_until_ != milliseconds(0) && (starts || now >= paused_until_)) {
+    const microseconds cost = spent_ - before + kHiddenBatchCost;
+    if (paused_until_ == milliseconds(0)) {
+      if (!budget_.spend(cost, now)) pause(now);
+    } else if (!starts && now < paused_until_) {
+      if (!write_budget_.spend(cost, now)) events_.unmark();
+    } else {
       is_complete_ = events_.mark(mounts_);
       paused_until_ = {};
     }
     timeout =
         paused_until_ == milliseconds(0) ? -1 : static_cast<int>((paused_until_ - now).count());
   }
+}
+
+/// A busy web server reads all the time, and its rare uploads would be found only by chance if the
+/// writes paused too.
+void FileWatch::pause(milliseconds now) {
+  events_.unmark_reads(mounts_);
+  paused_until_ = now + std::chrono::duration_cast<milliseconds>(WatchBudget::kPause);
 }
 
 bool FileWatch::has_new_permit() {
@@ -131,7 +134,9 @@ void FileWatch::read_events() {
       },
       [&](const std::string& path, Access access) {
         if (access == Access::kWrite && writes_.size() < kMostWrites) writes_.insert(path);
-        if (owner != kAnyContainer) seen_[owner].note(path, access, "");
+        // What a container reads is a part of its image, or is not known to matter.
+        if (access == Access::kWrite || !owner.starts_with(kContainerOwner))
+          seen_[owner].note(path, access, "");
       });
 }
 
@@ -142,7 +147,8 @@ std::string FileWatch::watched_owner(pid_t pid, milliseconds now) {
     const bool is_watched =
         owners_.contains(*owner) || (!owner->empty() && is_managed_unit(*owner));
     known = {is_watched ? *owner : "", now + kOwnerLifetime};
-    if (owner->empty() && !container_of(pid).empty()) known.owner = kAnyContainer;
+    const std::string container = owner->empty() ? container_of(pid) : "";
+    if (!container.empty()) known.owner = base::cat(kContainerOwner, container);
   } else if (known.owner.empty() || now > known.until + kOwnerLifetime) {
     known = {"", now};
   }

@@ -48,6 +48,7 @@ class FileWatch {
 
   explicit FileWatch(OpenEvents events) : events_(std::move(events)) {}
   void run();
+  void pause(std::chrono::milliseconds now);
   bool has_new_permit();
   void read_events();
   std::string watched_owner(pid_t pid, std::chrono::milliseconds now);
@@ -64,8 +65,9 @@ class FileWatch {
   std::set<std::string> writes_;
   std::map<pid_t, KnownProcess> processes_;
   WatchBudget budget_;
+  WatchBudget write_budget_;                  ///< for the writes during a pause
   std::chrono::microseconds spent_{};         ///< the thread's processor time at the last payment
-  std::chrono::milliseconds paused_until_{};  ///< zero while it watches
+  std::chrono::milliseconds paused_until_{};  ///< zero while it watches the reads
   bool is_complete_ = false;
 };
 

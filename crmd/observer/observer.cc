@@ -7,6 +7,7 @@
 
 #include "crmd/survey/node/host_name.h"
 #include "crmd/survey/node/inspection.h"
+#include "crmd/survey/node/launchers.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/process/boot_clock.h"
@@ -108,7 +109,12 @@ void Observer::watch_owners(Survey& survey) {
   std::set<std::string> names;
   for (const Service& service : view_.services()) {
     for (const Member& member : service.members) {
-      for (const std::string& owner : survey.owners_of(member)) {
+      std::set<std::string> owners = survey.owners_of(member);
+      if (view_.runs_here(service)) {
+        for (const std::string& id : containers_of(survey, member))
+          owners.insert(base::cat(kContainerOwner, id));
+      }
+      for (const std::string& owner : owners) {
         owners_[owner] = {service.name, member.id};
         names.insert(owner);
       }

@@ -59,6 +59,13 @@ void OpenEvents::unmark() {
     fanotify_mark(fd, FAN_MARK_FLUSH | FAN_MARK_FILESYSTEM, 0, AT_FDCWD, "/");
 }
 
+void OpenEvents::unmark_reads(const WatchedMounts& mounts) {
+  for (const std::string& target : mounts.targets) {
+    for (const int fd : fds())
+      fanotify_mark(fd, FAN_MARK_REMOVE | FAN_MARK_FILESYSTEM, FAN_OPEN, AT_FDCWD, target.c_str());
+  }
+}
+
 void OpenEvents::read(const Wants& wants, const Take& take) {
   constexpr int kMostReads = 8;
   for (const int fd : fds()) {

@@ -38,6 +38,8 @@ class OpenEvents {
   /// Returns whether all of these file systems are now watched.
   bool mark(const WatchedMounts& mounts);
   void unmark();
+  /// Until the next mark(), only writes are reported.
+  void unmark_reads(const WatchedMounts& mounts);
 
   using Wants = std::function<bool(pid_t)>;
   using Take = std::function<void(const std::string& path, Access)>;

@@ -1,7 +1,7 @@
 # The survey: what a node has, and what a service uses.
 systole_core_library(crmd_survey_core
-  SOURCES core/account_comparison.cc core/accounts.cc core/comparison.cc core/memory.cc core/paths.cc core/profile.cc
-          core/serving_node.cc core/unit.cc
+  SOURCES core/account_comparison.cc core/accounts.cc core/comparison.cc core/foreign_programs.cc core/host_named_data.cc
+          core/memory.cc core/paths.cc core/profile.cc core/serving_node.cc core/unit.cc
   DEPS lib_base lib_model
 )
 
@@ -14,11 +14,12 @@ systole_library(crmd_survey_conditions
 # What the commands need to ask for it.
 systole_library(crmd_survey_request
   SOURCES configuration.cc request.cc
-  DEPS crmd_survey_core lib_cib lib_netlink lib_ocf
+  DEPS agents_native_health_target crmd_survey_core lib_cib lib_netlink lib_ocf
 )
 
 systole_library(crmd_survey
-  SOURCES node/answer.cc node/contents.cc node/disk.cc node/docker.cc node/file_collector.cc node/host_name.cc node/libvirt.cc
+  SOURCES node/answer.cc node/contents.cc node/disk.cc node/docker.cc node/file_collector.cc node/foreign_programs.cc
+          node/host_name.cc node/launchers.cc node/libvirt.cc
           node/memory_store.cc node/owners.cc node/packages.cc node/processes.cc node/queries.cc node/serving_side.cc
           node/standby_side.cc node/survey.cc
   DEPS agents_native_mirror_control crmd_survey_request lib_mounts lib_remote

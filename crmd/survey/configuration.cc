@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "agents/native/health/target.h"
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/request.h"
 #include "lib/base/strings.h"
@@ -46,6 +47,13 @@ Member classify_member(const std::string& id, const ocf::AgentName& agent, cib::
     return address ? Member{id, Kind::kAddress, address->text()} : Member{id};
   }
   if (traits.is(AgentRole::kExport) || traits.is(AgentRole::kDirector)) return {id, Kind::kKernel};
+  if (traits.is(AgentRole::kCheck)) {
+    const auto target = health::parse_url(identity);
+    if (!target) return {id};
+    const std::string host(values["address"].empty() ? target->host : values["address"]);
+    const auto address = netlink::IpAddress::parse(host);
+    return {id, Kind::kCheck, base::cat(address ? address->text() : host, " ", target->port)};
+  }
   const std::string standard = ocf::resolved_standard(agent);
   if (standard == "systemd") return {id, Kind::kUnit, ocf::unit_name(agent.type)};
   if (!traits.is(AgentRole::kProgram)) return {id};
@@ -101,6 +109,17 @@ void collect_members(xml::Element configuration, xml::Element resource,
       member.kind == Member::Kind::kGuest && has_definition(configuration, member.name);
 }
 
+bool is_stateless(xml::Element configuration, xml::Element resource) {
+  cib::Values meta;
+  add_plain_values(configuration, resource, "meta_attributes", meta);
+  if (base::parse_bool(meta["stateless"]).value_or(false)) return true;
+  if (!resource.is("group")) return false;
+  for (const xml::Element member : resource.children("primitive")) {
+    if (!is_stateless(configuration, member)) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 std::vector<Service> read_services(xml::Element configuration) {
@@ -109,6 +128,7 @@ std::vector<Service> read_services(xml::Element configuration) {
     Service service{.name = std::string(each.main.id()),
                     .is_cloned = each.main.is("clone") || each.main.is("master")};
     collect_members(configuration, each.main, service.members);
+    service.is_stateless = is_stateless(configuration, each.main);
     service.has_mirror = std::ranges::any_of(each.companions, [](xml::Element clone) {
       const xml::Element primitive = clone.first_child("primitive");
       return primitive && cib::traits_of(primitive).is(model::AgentRole::kMirror);

@@ -1,7 +1,5 @@
 #include "crmd/survey/request.h"
 
-#include <algorithm>
-
 #include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
 #include "lib/model/rows.h"
@@ -12,9 +10,10 @@ namespace {
 constexpr std::string_view kRequestHeading = "observer-request,1";
 
 Member::Kind parse_member_kind(std::string_view text) {
-  constexpr auto kLast = static_cast<unsigned>(Member::Kind::kOther);
-  return static_cast<Member::Kind>(
-      std::min(base::parse_integer<unsigned>(text).value_or(kLast), kLast));
+  const auto number = base::parse_integer<unsigned>(text);
+  return number && *number <= static_cast<unsigned>(Member::Kind::kCheck)
+             ? static_cast<Member::Kind>(*number)
+             : Member::Kind::kOther;
 }
 
 }  // namespace
@@ -28,7 +27,8 @@ std::string to_text(const Request& request) {
   model::append_row(
       {"service", request.service.name, request.service.is_cloned ? "cloned" : "", request.node,
        request.key, request.cluster.accepted, request.profile,
-       request.service.has_mirror ? "mirror" : "", request.service.is_new ? "new" : ""},
+       request.service.has_mirror ? "mirror" : "", request.service.is_new ? "new" : "",
+       request.service.is_stateless ? "stateless" : ""},
       text);
   for (const Member& member : request.service.members) {
     model::append_row({"member", member.id, base::cat(static_cast<int>(member.kind)), member.name,
@@ -52,7 +52,8 @@ std::optional<Request> parse_request(std::string_view text) {
   Request request{.service = {.name = first[1],
                               .is_cloned = !first[2].empty(),
                               .has_mirror = !first[7].empty(),
-                              .is_new = !first[8].empty()},
+                              .is_new = !first[8].empty(),
+                              .is_stateless = !first[9].empty()},
                   .cluster = {.accepted = first[5]},
                   .node = first[3],
                   .key = first[4],

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/printable.h"
+#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/model/rows.h"
 
@@ -15,6 +16,28 @@ void append_findings(const ReadinessFindings& findings, std::string& text) {
   for (const ReadinessFinding& each : findings) {
     append_row({"finding", each.rule, each.subject, each.text, each.repair, each.repair_node},
                text);
+  }
+}
+
+/// Release 0.6 advises to delete a file that only the standby has, although the serving node may
+/// have lost it by mistake. Its repair for an entry of /etc/hosts would delete such files too.
+void keep_last_copies(ReadinessFindings& findings) {
+  constexpr std::string_view kDelete = " --delete";
+  bool has_extra_files = false;
+  for (ReadinessFinding& each : findings) {
+    const std::string start = each.subject + " exists on ";
+    if (each.rule != readiness_rule::kFileDiffers || !each.repair.ends_with(kDelete) ||
+        !each.text.starts_with(start))
+      continue;
+    has_extra_files = true;
+    each.repair = "systole sync " + base::shell_quote(each.subject);
+    each.repair_node =
+        each.text.substr(start.size(), each.text.find(',', start.size()) - start.size());
+  }
+  for (ReadinessFinding& each : findings) {
+    if (has_extra_files && each.rule == readiness_rule::kHostDiffers &&
+        each.repair.ends_with(kDelete))
+      each.repair.resize(each.repair.size() - kDelete.size());
   }
 }
 
@@ -48,6 +71,7 @@ ReadinessReport parse_readiness_value(std::string_view value) {
           .push_back({row[1], row[2], base::printable(row[3]), base::printable(row[4]), row[5]});
     }
   }
+  for (ServiceReadiness& each : report.services) keep_last_copies(each.findings);
   return report;
 }
 

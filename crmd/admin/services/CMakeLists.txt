@@ -48,6 +48,7 @@ systole_library(crmd_admin_services
     ${kinds}
     comparison.cc
     guest_definition.cc
+    own_folders.cc
     standby_review.cc
   DEPS agents_native_health_target crmd_admin_mirrors crmd_observer_jobs_core crmd_survey_request
   SYSTEM ${SYSTOLE_YAML_CPP}

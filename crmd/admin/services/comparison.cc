@@ -97,10 +97,17 @@ bool is_repaired_by_sync(const model::ReadinessFinding& finding) {
          finding.rule != model::readiness_rule::kNotListening;
 }
 
+bool is_extra_file(const model::ReadinessFinding& finding, const std::string& standby) {
+  return finding.rule == model::readiness_rule::kFileDiffers && is_repaired_by_sync(finding) &&
+         finding.repair_node == standby;
+}
+
 void repair_by_path(model::ReadinessFinding& finding, const std::string& source,
                     const std::string& standby) {
-  if (finding.repair.find("systole ") == std::string::npos) return;
-  finding.repair_node = finding.repair.ends_with(" --delete") ? standby : source;
+  if (!finding.repair.contains("systole ") ||
+      finding.rule == model::readiness_rule::kForeignProcess)
+    return;
+  finding.repair_node = is_extra_file(finding, standby) ? standby : source;
   finding.repair = finding.rule == model::readiness_rule::kFileDiffers
                        ? "systole sync " + base::shell_quote(finding.subject)
                        : "";

@@ -42,8 +42,11 @@ std::vector<std::string> serving_nodes(const policy::view::View& view,
 /// The finding and its repair as one line.
 std::string finding_line(const model::ReadinessFinding& finding);
 
-/// Whether the repair begins with `systole sync SERVICE`.
+/// Whether `systole sync SERVICE` repairs it, perhaps only with --delete.
 bool is_repaired_by_sync(const model::ReadinessFinding& finding);
+
+/// Whether it is about a file that only the standby has.
+bool is_extra_file(const model::ReadinessFinding& finding, const std::string& standby);
 
 /// For a finding whose service `systole sync` cannot take: makes the repair copy the path from
 /// `source` instead, or drops it.

@@ -34,7 +34,7 @@ using FileKind = FileInfo::Kind;
 constexpr std::size_t kMostDiffLines = 60;
 /// These belong to one machine, so a copy would damage the others.
 constexpr std::string_view kOwnPaths =
-    "/dev /proc /sys /run /boot /etc/hostname /etc/machine-id /etc/fstab /etc/network /etc/ssh "
+    "/dev /proc /sys /run /boot /etc/hostname /etc/machine-id /etc/fstab /etc/network "
     "/var/lib/pacemaker /var/lib/corosync /var/lib/systole";
 constexpr std::string_view kAccountDatabases =
     "/etc/passwd /etc/group /etc/shadow /etc/gshadow /etc/subuid /etc/subgid";
@@ -99,6 +99,10 @@ Result<void> check_shareable(const std::string& path) {
     if (!lies_in(path, own) && !lies_in(own, path)) continue;
     return {Errc::kUnsafe,
             cat(own, " differs between machines; to copy ", path, " anyway, add --force")};
+  }
+  if (observer::is_host_key(path) || lies_in("/etc/ssh", path)) {
+    return {Errc::kUnsafe, cat("the host keys in /etc/ssh differ between machines; to copy ", path,
+                               " anyway, add --force")};
   }
   return check_no_accounts(path);
 }

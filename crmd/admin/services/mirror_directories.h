@@ -10,6 +10,10 @@
 /// crmd/admin/mirrors/further_directories.h.
 namespace systole::crmd::services {
 
+inline constexpr Word kMirror{
+    {"mirror", 0, "DISK,DIRECTORY[,TYPE]",
+     "Mirror a blank disk between two nodes,\nand move the directory to it"}};
+
 /// The first mount of the service, if it is on DRBD; otherwise null.
 const Member* mirrored_mount(const Service& service);
 

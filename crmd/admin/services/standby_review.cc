@@ -142,10 +142,15 @@ class StandbyReview {
     bool has_extras = false;
     for (NodeFinding& each : findings) {
       const bool is_file = each.rule == model::readiness_rule::kFileDiffers;
-      has_extras = has_extras || each.repair.ends_with(" --delete");
+      has_extras = has_extras || is_extra_file(each, each.node->name()) ||
+                   each.repair.ends_with(" --delete");
       if (each.rule == model::readiness_rule::kDataOutside && service_.has_mirror &&
           each.repair.starts_with("systole service change"))
         each.text += base::cat("; to move it too, add --mirror ", base::shell_quote(each.subject));
+      if (each.rule == model::readiness_rule::kForeignProcess && !each.repair.empty()) {
+        each.text += base::cat("; to take it along, add --unit ", base::shell_quote(each.subject));
+        each.repair.clear();
+      }
       // The service does not run yet, so a sync of the service would not know its source.
       repair_by_path(each, source, each.node->name());
       if (is_objection(each)) {

@@ -31,8 +31,6 @@ class AccountComparison {
     const bool exists = found != pair_.standby.users.end();
     if (needed == needs_.users.end()) {
       compare_group(name_);
-      if (exists && needs_.has_people && found->second.is_person && !found->second.is_locked)
-        note("exists only there, and can log in", "usermod --lock --expiredate 1 " + word_);
     } else {
       for (const std::string& group : std::set{name_, needed->second.group}) compare_group(group);
       compare_user(needed->second, exists ? found->second : create(needed->second));
@@ -163,7 +161,6 @@ model::ReadinessFindings compare_accounts(const NodePair& pair) {
   std::set<std::string> names;
   for (const auto& each : pair.serving.needs.groups) names.insert(each.first);
   for (const auto& each : pair.serving.needs.users) names.insert(each.first);
-  for (const auto& each : pair.standby.users) names.insert(each.first);
   model::ReadinessFindings findings;
   for (const std::string& name : names) AccountComparison(pair, name).run(findings);
   return findings;

@@ -101,24 +101,18 @@ void Accounts::list_all(const Digester& digest, PasswordRecords& passwords,
 }
 
 void keep_needed_accounts(const AccountUse& use, Inventory& inventory) {
-  // Only root can act as the person who has logged in.
-  inventory.has_people = use.reads_passwords || use.process_users.contains(0);
-  const auto needs_id = [&](const std::string& id, const std::set<std::uint32_t>& owners) {
-    return has_id(owners, id) || (inventory.has_people && is_personal_id(id));
-  };
   std::erase_if(inventory.groups, [&](const auto& each) {
-    return !needs_id(each.second, use.owning_groups) && !has_id(use.process_groups, each.second);
+    return !has_id(use.owning_groups, each.second) && !has_id(use.process_groups, each.second);
   });
   for (auto& each : inventory.groups) {
-    if (!needs_id(each.second, use.owning_groups)) each.second.clear();
+    if (!has_id(use.owning_groups, each.second)) each.second.clear();
   }
   std::erase_if(inventory.users, [&](const auto& each) {
-    return !needs_id(each.second.id, use.owning_users) &&
-           !has_id(use.process_users, each.second.id);
+    return !has_id(use.owning_users, each.second.id) && !has_id(use.process_users, each.second.id);
   });
   for (auto& entry : inventory.users) {
     User& user = entry.second;
-    if (!needs_id(user.id, use.owning_users)) user.id.clear();
+    if (!has_id(use.owning_users, user.id)) user.id.clear();
     if (!use.reads_passwords) user.password = user.password_age = "";
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "crmd/survey/core/foreign_programs.h"
 #include "crmd/survey/core/paths.h"
 #include "lib/base/natural_order.h"
 #include "lib/base/shell_quote.h"
@@ -59,6 +60,7 @@ class Comparison {
     const model::ReadinessFindings files = compare_files();
     compare_packages(now, differing_since);
     compare_listeners();
+    std::ranges::copy(compare_servers(pair_), std::back_inserter(findings_));
     compare_images();
     compare_networks();
     compare_guests();
@@ -136,7 +138,10 @@ class Comparison {
       finding.repair_node = standby_;
     } else if (needed.type == File::Type::kAbsent) {
       finding.text = cat(path, " exists on ", standby_, ", but not on ", source_);
-      finding.repair += " --delete";
+      // It may have been deleted by mistake, and then this is its last copy.
+      finding.repair = "systole sync " + shell_quote(path);
+      finding.repair_node = standby_;
+      has_extra_files_ = true;
     } else if (found.type == File::Type::kAbsent) {
       finding.text = cat(path, " exists on ", source_, ", but not on ", standby_);
     } else {
@@ -288,7 +293,8 @@ class Comparison {
         add(rule::kHostDiffers, each.first,
             cat("The entry for ", each.first, " in /etc/hosts differs between ", source_, " and ",
                 standby_),
-            needed.empty() ? sync_ + " --delete" : sync_);
+            // The option would also delete those files.
+            needed.empty() && !has_extra_files_ ? sync_ + " --delete" : sync_);
       }
     }
   }
@@ -304,6 +310,7 @@ class Comparison {
   /// The paths and packages that the finding on a program already covers.
   std::set<std::string> explained_;
   std::map<std::string, std::string> blamed_;  ///< packages, each with a file that differs
+  bool has_extra_files_ = false;               ///< on the standby
 };
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "crmd/survey/core/memory.h"
 #include "crmd/survey/core/profile.h"
 #include "crmd/survey/core/service.h"
 
@@ -43,20 +42,17 @@ struct LocalData {
     kDirectory,
     kLikelyDirectory,
     kFile,
-    kVolume,
+    kVolume,  ///< of a project; the path is that in the container
+    kVolumeOfUnit,
     kGuestDisk,
     kNamedAfterHost
   };
 
   Kind kind = Kind::kDirectory;
   std::string path;
-  std::string detail{};  ///< a file in the directory, the container, or a guest that can move it
+  /// A file in the directory, a project's container, a volume's name, or a guest that can move it.
+  std::string detail{};
 };
-
-/// The folder on a mount of the service in which it writes, and whose name binds it to this host.
-/// Erlang's servers name theirs like "rabbit@host", and begin with an empty one on another host.
-std::optional<LocalData> find_data_named_after(std::string_view host, const Service& service,
-                                               const Usage& usage);
 
 /// The findings that hold for every standby. `listeners` are all those of the service.
 model::ReadinessFindings judge_serving_node(const Service& service, const Profile& profile,

@@ -24,22 +24,23 @@ constexpr std::string_view kIdentityPaths =
     "/etc/mtab /etc/netplan /etc/network /etc/resolv.conf /etc/systole /usr/lib/modules "
     "/var/lib/apt /var/lib/corosync /var/lib/dbus /var/lib/dpkg /var/lib/pacemaker /var/lib/rpm "
     "/var/lib/sss /var/lib/systemd /var/lib/systole "
-    // A package generates these on each node, for the tools of that node.
-    "/etc/bind/rndc.key /etc/mysql/debian.cnf /etc/ssl/certs/java "
-    "/etc/ssl/certs/ssl-cert-snakeoil.pem /etc/ssl/private/ssl-cert-snakeoil.key";
+    "/var/lib/sudo "
+    // The system generates these on each node.
+    "/etc/ssl/certs/java /etc/ssl/certs/ssl-cert-snakeoil.pem "
+    "/etc/ssl/private/ssl-cert-snakeoil.key";
 
 constexpr std::string_view kScratchFolders =
     "/dev /proc /run /sys /tmp /var/cache /var/crash /var/lock /var/run /var/tmp "
-    // These programs rebuild the folders' contents.
-    "/var/lib/apache2 /var/lib/containers /var/lib/docker /var/lib/dovecot /var/lib/exim4 "
-    "/var/lib/nginx /var/lib/php /var/lib/postfix /var/lib/sudo /var/lib/varnish "
-    "/var/spool/exim4/db /var/spool/postfix/etc /var/spool/postfix/lib /var/spool/postfix/pid "
-    "/var/spool/postfix/usr /var/spool/squid";
+    // The engines' volumes are found through their containers.
+    "/var/lib/containers /var/lib/docker "
+    // These programs keep rewriting caches under ordinary names, which no rule can tell from data.
+    "/var/lib/dovecot /var/lib/exim4 /var/lib/postfix /var/lib/varnish /var/spool/exim4/db "
+    "/var/spool/squid";
 constexpr std::string_view kScratchFolderNames =
-    ".cache .git __pycache__ cache caches lock locks run temp tmp";
+    ".cache .git __pycache__ cache caches lock locks pid run temp tmp";
 constexpr std::string_view kScratchEndings =
     "~ .bak .cache .dpkg-dist .dpkg-new .dpkg-old .jsa .lck .lock .old .orig .pid .pyc .rnd "
-    ".rpmnew .rpmsave .sock .swp .tmp .ucf-dist .ucf-old /LOCK /lock";
+    ".rpmnew .rpmsave .sock .swp .tmp .ucf-dist .ucf-old /LOCK /lock /shm";
 
 /// Folders in which each application or person has a directory.
 constexpr std::string_view kDataParents =
@@ -103,16 +104,6 @@ std::vector<std::string_view> lines_without_comments(std::string_view text) {
   return lines;
 }
 
-std::size_t find_word(std::string_view text, std::string_view word) {
-  const auto continues = [&](std::size_t at) {
-    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
-  };
-  std::size_t at = word.empty() ? std::string_view::npos : text.find(word);
-  while (at != std::string_view::npos && (continues(at - 1) || continues(at + word.size())))
-    at = text.find(word, at + 1);
-  return at;
-}
-
 }  // namespace
 
 bool lies_in(std::string_view path, std::string_view folder) {
@@ -147,7 +138,8 @@ std::string normal_path(std::string_view path) {
 
 PathClass classify(std::string_view path) {
   if (is_listed(path, kTables)) return PathClass::kTable;
-  if (lies_in_any(path, kIdentityPaths) || path.starts_with("/etc/ssh/ssh_host_"))
+  if (lies_in_any(path, kIdentityPaths) || is_host_key(path) ||
+      name_of(path) == model::kConditionDropIn)
     return PathClass::kIdentity;
   if (is_scratch(path)) return PathClass::kScratch;
   // Databases such as LevelDB and Kafka keep their data in files with a number and ".log".
@@ -178,6 +170,18 @@ std::set<std::string> administrators_unit_paths(const std::string& unit) {
     paths.insert(
         base::cat(model::kAdministratorsUnits, "/", unit.substr(0, at + 1), unit.substr(dot)));
   return paths;
+}
+
+bool is_host_key(std::string_view path) {
+  return path.starts_with("/etc/ssh/ssh_host_");
+}
+
+std::string_view original_of_chroot_copy(std::string_view path) {
+  if (!lies_in_any(path, "/var/lib /var/spool")) return {};
+  // The root is the folder of a program, such as /var/spool/postfix.
+  const std::size_t root = path.find('/', path.find('/', std::string_view("/var/").size()) + 1);
+  const std::string_view inside = path.substr(std::min(root, path.size()));
+  return lies_in_any(inside, "/etc /lib /lib64 /usr") ? inside : std::string_view();
 }
 
 bool is_certificate(std::string_view path) {
@@ -250,6 +254,16 @@ std::vector<std::string> mentioned_paths(std::string_view text) {
     }
   }
   return {paths.begin(), paths.end()};
+}
+
+std::size_t find_word(std::string_view text, std::string_view word) {
+  const auto continues = [&](std::size_t at) {
+    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  };
+  std::size_t at = word.empty() ? std::string_view::npos : text.find(word);
+  while (at != std::string_view::npos && (continues(at - 1) || continues(at + word.size())))
+    at = text.find(word, at + 1);
+  return at;
 }
 
 bool mentions(std::string_view text, std::string_view word) {

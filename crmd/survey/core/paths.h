@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -42,6 +43,12 @@ std::set<std::string> conventional_settings(const std::string& unit);
 /// The paths in /etc/systemd/system of a unit, and of its template if it is an instance.
 std::set<std::string> administrators_unit_paths(const std::string& unit);
 
+/// Whether it is one of the keys with which a machine's sshd proves its identity.
+bool is_host_key(std::string_view path);
+/// The file of which `path` is a copy if it lies in a chroot: "/etc/services" for
+/// "/var/spool/postfix/etc/services". Empty if the path does not look like that.
+std::string_view original_of_chroot_copy(std::string_view path);
+
 bool is_certificate(std::string_view path);
 /// Whether a file that a parameter names changes while the service runs.
 bool is_volatile(std::string_view path);
@@ -68,6 +75,9 @@ std::string home_of(std::string_view path);
 
 /// The words of a settings file that are absolute paths or the paths of logs, without comments.
 std::vector<std::string> mentioned_paths(std::string_view text);
+
+/// The first position at which no letter or digit adjoins `word`; npos if there is none.
+std::size_t find_word(std::string_view text, std::string_view word);
 
 /// Whether a line that is no comment has this address or host name as a whole word.
 bool mentions(std::string_view text, std::string_view word);

@@ -59,6 +59,8 @@ void read_profile_row(const model::Row& row, Profile& profile) {
     needs.facilities[name] = row[2];
   } else if (kind == "finding") {
     profile.findings.push_back({name, row[2], row[3], row[4], row[5]});
+  } else if (kind == "service" && name.empty() && row[2] == "server") {
+    needs.servers.push_back({row[3], row[4], row[5], row[6], !row[7].empty()});
   } else if (kind != "service") {
     needs.note_gap(profile.node + " has a later release of Systole");
   }
@@ -69,7 +71,8 @@ void read_profile_row(const model::Row& row, Profile& profile) {
 std::string to_text(const Profile& profile) {
   const Inventory& needs = profile.needs;
   std::string text(kProfileHeading);
-  append_row({"service", profile.service, profile.node, profile.key_id, flag_text(needs.has_people),
+  // The empty field would make release 0.6 compare the accounts of all people.
+  append_row({"service", profile.service, profile.node, profile.key_id, "",
               flag_text(needs.has_hosts), flag_text(needs.gap.empty()), needs.gap},
              text);
   for (const auto& [name, each] : needs.programs)
@@ -103,6 +106,12 @@ std::string to_text(const Profile& profile) {
     append_row({"image", name, each.digest, flag_text(each.is_outdated)}, text);
   for (const Network& each : needs.networks)
     append_row({"network", each.name, base::cat(static_cast<char>(each.kind)), each.options}, text);
+  // Release 0.6 skips further rows of the kind "service", and takes any new kind for a gap.
+  for (const Server& each : needs.servers) {
+    append_row({"service", "", "server", each.port, each.address, each.name, each.host_keys,
+                flag_text(each.can_be_member)},
+               text);
+  }
   for (const model::ReadinessFinding& each : profile.findings)
     append_row({"finding", each.rule, each.subject, each.text, each.repair, each.repair_node},
                text);
@@ -115,7 +124,6 @@ std::optional<Profile> parse_profile(std::string_view text) {
   const model::Row first(rows.front());
   if (first[0] != "service") return std::nullopt;
   Profile profile{first[1], first[2], first[3]};
-  profile.needs.has_people = !first[4].empty();
   profile.needs.has_hosts = !first[5].empty();
   profile.needs.gap = first[7];
   if (first[6].empty()) profile.needs.note_gap("the survey of " + profile.node + " is incomplete");

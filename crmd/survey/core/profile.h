@@ -82,6 +82,7 @@ struct Listener {
   std::string release{};
 
   bool is_wildcard() const { return address == "0.0.0.0" || address == "::"; }
+  bool is_loopback() const { return address.starts_with("127.") || address == "::1"; }
   bool covers(std::string_view other) const {
     return address == other || address == "::" ||
            (is_wildcard() && other.find(':') == std::string_view::npos);
@@ -109,6 +110,18 @@ struct Network {
   bool operator==(const Network&) const = default;
 };
 
+/// A server at which the service's clients arrive, and which the standby must run by itself,
+/// because it is no member. A standby has one for each of these ports at which something listens.
+struct Server {
+  std::string port;  ///< "22/tcp"
+  std::string address{};
+  std::string name{};       ///< its unit, or else its program
+  std::string host_keys{};  ///< a digest of the machine's, if it is an sshd that uses those
+  bool can_be_member = false;
+
+  bool operator==(const Server&) const = default;
+};
+
 /// The value in Inventory::hosts for a node's own name.
 inline constexpr std::string_view kOwnHost = "own";
 
@@ -125,10 +138,10 @@ struct Inventory {
   std::map<std::string, Image> images{};
   std::vector<Network> networks{};
   std::map<std::string, std::string> guests{};  ///< a digest of the definition
-  bool has_people = false;                      ///< `users` has all people
   bool has_hosts = false;                       ///< the service reads /etc/hosts
   /// What a guest needs of its node: a title for each key, such as "path /dev/kvm".
   std::map<std::string, std::string> facilities{};
+  std::vector<Server> servers{};
   /// Why the inventory is incomplete, as a clause. The standby is then unknown at best.
   std::string gap{};
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -17,6 +18,7 @@ struct Member {
     kAddress,  ///< `name` is the address
     kKernel,   ///< the kernel serves the clients, as with NFS
     kOther,
+    kCheck,  ///< `name` is the host and the port of its request, separated by a blank
   };
 
   std::string id;
@@ -28,6 +30,11 @@ struct Member {
   bool is_recorded = false;
 
   bool is_program() const { return kind <= Kind::kGuest; }
+  /// What a job writes, such as a dump, is its product, and no data of the service.
+  bool runs_jobs() const {
+    return kind == Kind::kUnit &&
+           (name.ends_with(".timer") || name == "cron.service" || name == "crond.service");
+  }
   bool operator==(const Member&) const = default;
 };
 
@@ -41,6 +48,8 @@ struct Service {
   bool has_mirror = false;
   /// The cluster is about to take a program over, so the observer has never watched it.
   bool is_new = false;
+  /// Its owner has declared that it keeps no data.
+  bool is_stateless = false;
 
   std::vector<std::string> names_of(Member::Kind kind) const {
     std::vector<std::string> names;
@@ -48,6 +57,11 @@ struct Service {
       if (member.kind == kind) names.push_back(member.name);
     }
     return names;
+  }
+  /// Whether it has a member with this id whose writes are the service's data.
+  bool keeps_data_through(const std::string& id) const {
+    const auto member = std::ranges::find(members, id, &Member::id);
+    return member != members.end() && !member->runs_jobs();
   }
   bool operator==(const Service&) const = default;
 };

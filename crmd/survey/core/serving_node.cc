@@ -48,6 +48,7 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
   model::ReadinessFinding finding{
       std::string(model::readiness_rule::kDataOutside), data.path,
       cat(service.name, " keeps data in ", data.path, ", which would stay on ", node), "", node};
+  const std::string on_mount = mount.empty() ? "on a mirror" : "below " + mount;
   switch (data.kind) {
     case LocalData::Kind::kLikelyDirectory:
       finding.text =
@@ -55,21 +56,31 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
       [[fallthrough]];
     case LocalData::Kind::kDirectory:
       if (!data.detail.empty()) finding.text += cat(" (such as ", name_of(data.detail), ")");
-      finding.repair = move_command(service, mount, data.path);
+      if (mount.empty()) {
+        // Only a person can choose the disk.
+        finding.text += cat("; give it a mirror, with --mirror DISK,", shell_quote(data.path));
+      } else {
+        finding.repair = move_command(service, mount, data.path);
+      }
       break;
     case LocalData::Kind::kFile:
-      finding.text += "; configure the application to keep it below " + mount;
+      finding.text += "; configure the application to keep it " + on_mount;
       break;
     case LocalData::Kind::kVolume:
       finding.text = cat(service.name, " keeps data in the volume at ", data.path, " in ",
                          data.detail, ", which would stay on ", node);
-      finding.repair = move_volumes_command(service, mount);
+      if (!mount.empty()) finding.repair = move_volumes_command(service, mount);
+      break;
+    case LocalData::Kind::kVolumeOfUnit:
+      finding.text = cat(service.name, " keeps data in the volume ", data.detail,
+                         ", which would stay on ", node, "; let the container mount a folder ",
+                         on_mount, " instead, and copy ", data.path, " there");
       break;
     case LocalData::Kind::kNamedAfterHost:
       finding.text =
           cat(service.name, " keeps data in ", data.path, ", which is named after ", node,
               " and would not be used on another node; give the application a fixed "
-              "node name, such as NODENAME=rabbit@localhost for RabbitMQ");
+              "name in its settings, and rename the data as its manual says");
       break;
     case LocalData::Kind::kGuestDisk:
       if (mount.empty() || data.detail.empty()) break;
@@ -80,6 +91,15 @@ model::ReadinessFinding describe_local_data(const Service& service, const std::s
       break;
   }
   return finding;
+}
+
+/// Servers for SIP, DNS and NTP open a socket for each address that the node has when they start.
+bool binds_each_address(const Profile& profile, const std::vector<Listener>& listeners) {
+  return profile.needs.bound_addresses.empty() &&
+         std::ranges::any_of(listeners, [&](const Listener& each) {
+           return !each.is_loopback() && !each.is_wildcard() &&
+                  std::ranges::contains(listeners, Listener{each.port, "127.0.0.1"});
+         });
 }
 
 void judge_listeners(const Service& service, const Profile& profile,
@@ -93,6 +113,8 @@ void judge_listeners(const Service& service, const Profile& profile,
   if (addresses.empty() || listeners.empty() || std::ranges::any_of(listeners, reaches_clients) ||
       !service.names_of(Member::Kind::kKernel).empty())
     return;
+  // The cluster will start it after its address.
+  if (service.is_new && binds_each_address(profile, listeners)) return;
   model::ReadinessFinding finding{
       std::string(model::readiness_rule::kNotListening), addresses.front(),
       cat("Nothing of ", service.name, " listens at ", addresses.front(), "; its port ",
@@ -124,22 +146,6 @@ std::string rebind_command(const Service& service, const std::string& address,
   return "";
 }
 
-std::optional<LocalData> find_data_named_after(std::string_view host, const Service& service,
-                                               const Usage& usage) {
-  const std::string mark = cat("@", host.substr(0, host.find('.')));
-  if (mark == "@localhost") return std::nullopt;
-  for (const std::string& mount : service.names_of(Member::Kind::kMount)) {
-    for (const auto& each : usage.written) {
-      const std::string& path = each.first;
-      if (!lies_in(path, mount)) continue;
-      const std::size_t end = std::min(path.find(mark + "/"), path.find(cat("@", host, "/")));
-      if (end == std::string::npos) continue;
-      return LocalData{LocalData::Kind::kNamedAfterHost, path.substr(0, path.find('/', end))};
-    }
-  }
-  return std::nullopt;
-}
-
 model::ReadinessFindings judge_serving_node(const Service& service, const Profile& profile,
                                             const std::vector<LocalData>& data,
                                             const std::vector<Listener>& listeners) {
@@ -147,9 +153,8 @@ model::ReadinessFindings judge_serving_node(const Service& service, const Profil
   if (service.is_cloned) return findings;
   const std::vector<std::string> mounts = service.names_of(Member::Kind::kMount);
   for (const LocalData& each : data) {
-    // Without a mount, nobody has promised that data follow the service. A guest does not even
-    // start without its disk.
-    if (mounts.empty() && each.kind != LocalData::Kind::kGuestDisk) continue;
+    // A guest does not even start without its disk.
+    if (service.is_stateless && each.kind != LocalData::Kind::kGuestDisk) continue;
     findings.push_back(
         describe_local_data(service, profile.node, mounts.empty() ? "" : mounts.front(), each));
   }

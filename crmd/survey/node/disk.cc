@@ -30,10 +30,8 @@ std::string path_below(const std::string& folder, std::string_view name) {
 
 }  // namespace
 
-Disk::Disk(const std::vector<std::string>& cluster_mounts) : cluster_mounts_(cluster_mounts) {
-  const std::string name = "/proc/self/mountinfo";
-  const process::UniqueFd file(open(name.c_str(), O_RDONLY | O_CLOEXEC));
-  table_ = mounts::read_table(file.get(), name, mounts::BadLines::kSkip).value_or({});
+Disk::Disk(const std::vector<std::string>& cluster_mounts)
+    : cluster_mounts_(cluster_mounts), table_(read_mounts("/proc/self/mountinfo")) {
   for (const mounts::Mount& mount : table_) places_[mount.target] = classify_mount(mount);
   // The configuration may name a directory through a link, or be a link itself.
   for (const std::string& path : cluster_mounts) {
@@ -113,6 +111,23 @@ std::optional<struct stat> Disk::status_of(const std::string& path) {
   return status;
 }
 
+bool Disk::is_scratch(const std::string& path) {
+  const std::string original(original_of_chroot_copy(path));
+  if (!original.empty() && status_of(original)) return true;
+  const auto folder =
+      lies_in(path, "/var/lib") ? status_of(std::string(folder_of(path))) : std::nullopt;
+  constexpr mode_t kLikeTmp = S_ISVTX | S_IWOTH;
+  return folder && (folder->st_mode & kLikeTmp) == kLikeTmp;
+}
+
+std::string Disk::source_of(const mounts::Mount& foreign) const {
+  for (const mounts::Mount& each : table_) {
+    if (each.number == foreign.number && lies_in(foreign.root, each.root))
+      return normal_path(base::cat(each.target, "/", foreign.root.substr(each.root.size())));
+  }
+  return "";
+}
+
 std::vector<std::string> Disk::own_mounts() const {
   std::vector<std::string> targets = {"/"};
   for (const mounts::Mount& each : table_) {
@@ -128,6 +143,11 @@ bool Disk::is_root_lent() const {
   return root != table_.end() && std::ranges::any_of(table_, [&](const mounts::Mount& each) {
            return each.number == root->number && lies_in_any(each.target, cluster_mounts_);
          });
+}
+
+std::vector<mounts::Mount> read_mounts(const std::string& path) {
+  const process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  return mounts::read_table(file.get(), path, mounts::BadLines::kSkip).value_or({});
 }
 
 std::vector<std::string> list_folder(const std::string& folder, std::size_t most) {

@@ -40,6 +40,12 @@ class Disk {
   /// Like lstat(). Nothing if the file is missing, or must not be touched.
   std::optional<struct stat> status_of(const std::string& path);
 
+  /// Whether its place shows that a file is no data, although its name does not: it is a copy for a
+  /// chroot, or lies in a folder below /var/lib that everybody uses like /tmp.
+  bool is_scratch(const std::string& path);
+  /// The folder of this node that another mount namespace has mounted; empty if there is none.
+  std::string source_of(const mounts::Mount& foreign) const;
+
   /// The mount points of the node's own file systems.
   std::vector<std::string> own_mounts() const;
   /// Whether the cluster mounts a part of the root file system a second time.
@@ -55,6 +61,8 @@ class Disk {
   std::map<std::string, Resolved> folders_;           ///< earlier results
 };
 
+/// The mounts in a file such as /proc/self/mountinfo; none after an error.
+std::vector<mounts::Mount> read_mounts(const std::string& path);
 /// The sorted paths in a folder; at most `most`.
 std::vector<std::string> list_folder(const std::string& folder, std::size_t most);
 /// These two are empty after an error.

@@ -243,6 +243,20 @@ void describe_project(Survey& survey, const Member& member, Caller caller,
     describe_container(survey, each, *images, *networks, description);
 }
 
+std::set<std::string> containers_named_in(Survey& survey, std::string_view commands) {
+  const std::vector<std::string_view> words = base::split(commands, " \t\n\"'=;");
+  std::set<std::string> by_name;
+  std::set<std::string> by_image;
+  for (const DockerObject& each :
+       list_docker(survey, "container", kContainerRows).value_or(DockerObjects())) {
+    const std::string id = container_of(base::parse_integer<pid_t>(each[4]).value_or(0));
+    if (id.empty() || !each.label("project").empty()) continue;
+    if (std::ranges::contains(words, name_of(each[1]))) by_name.insert(id);
+    if (std::ranges::contains(words, each[2])) by_image.insert(id);
+  }
+  return by_name.empty() ? by_image : by_name;
+}
+
 void inspect_docker(Survey& survey, const Inventory& needs, Inventory& found) {
   if (needs.images.empty()) return;
   const auto images = list_docker(survey, "image", kImageRows);

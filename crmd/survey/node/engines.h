@@ -1,5 +1,8 @@
 #pragma once
 
+#include <set>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "crmd/survey/core/comparison.h"
@@ -22,6 +25,10 @@ struct Description {
 void describe_project(Survey& survey, const Member& member, Caller caller,
                       Description& description);
 void describe_guest(Survey& survey, const Member& member, Description& description);
+
+/// The ids of Docker's running containers, other than those of projects, whose names are words of
+/// these commands. If there is none, those whose images are.
+std::set<std::string> containers_named_in(Survey& survey, std::string_view commands);
 
 /// These add to `found` what this node has of `needs`.
 void inspect_docker(Survey& survey, const Inventory& needs, Inventory& found);

@@ -19,7 +19,8 @@ FileCollector::FileCollector(Survey& survey, const Usage& usage, Inventory& inve
     : survey_(survey), usage_(usage), inventory_(inventory) {
   for (const auto& each : usage.written) {
     if (lies_in_any(each.first, "/var/lib /var/spool") &&
-        !lies_in_any(each.first, data_directories_))
+        !lies_in_any(each.first, data_directories_) &&
+        !lies_in_any(each.first, survey.cluster().mounts))
       data_directories_.push_back(data_directory_of(each.first, survey.cluster().mounts));
   }
 }
@@ -29,7 +30,7 @@ File* FileCollector::add_entry(const std::string& path, bool is_demanded) {
     return &known->second;
   if (path.empty()) return nullptr;
   if (!is_demanded && (classify(path) != PathClass::kOrdinary || usage_.written.contains(path) ||
-                       lies_in_any(path, data_directories_)))
+                       lies_in_any(path, data_directories_) || survey_.disk().is_scratch(path)))
     return nullptr;
   if (inventory_.files.size() >= (is_demanded ? 2 : 1) * kMostFiles) {
     inventory_.note_gap(std::string(kTooManyFiles));
@@ -94,7 +95,7 @@ void FileCollector::add_mounted(const std::string& path) {
   if (!path.starts_with('/') || classify(path) != PathClass::kOrdinary) return;
   note_home(path);
   const std::string real = follow(path);
-  if (real == path && !survey_.disk().status_of(path)) {
+  if (real == path && survey_.describe_file(path, false).type == File::Type::kAbsent) {
     inventory_.files.try_emplace(path);
   } else {
     add_tree(real, Tree::kSettings);

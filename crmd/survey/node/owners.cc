@@ -46,6 +46,14 @@ int print_owners(const std::vector<std::string>& directories) {
   return 0;
 }
 
+bool is_missing_on_mount(const std::string& path, Queries& queries) {
+  // A process that cannot run finds no file at all.
+  const auto answers = [&](const std::string& each) {
+    return !queries.ask({{program_path(), "owners", each}}).value_or("").empty();
+  };
+  return !answers(path) && answers("/dev/null");
+}
+
 void find_owners(const std::vector<std::string>& directories, Queries& queries, AccountUse& use) {
   if (directories.empty()) return;
   Queries::Query query{{program_path(), "owners"}, std::chrono::seconds(110)};

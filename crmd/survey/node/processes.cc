@@ -13,6 +13,7 @@
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/node/disk.h"
 #include "lib/base/strings.h"
+#include "lib/model/start_condition.h"
 #include "lib/netlink/ip_address.h"
 #include "lib/process/unique_fd.h"
 
@@ -64,21 +65,11 @@ std::optional<std::string> resource_of_process(pid_t pid, int ancestors) {
 
 void sample_descriptors(pid_t pid, bool has_our_root, const std::string& member,
                         ProcessSample& sample) {
-  constexpr std::string_view kSocket = "socket:[";
-  for (const std::string& link : list_folder(proc_path(pid, "fd"), kMostDescriptors)) {
-    const std::string target = read_link(link);
-    if (target.starts_with(kSocket)) {
-      const std::string number = target.substr(kSocket.size(), target.size() - kSocket.size() - 1);
-      sample.sockets.insert(base::parse_integer<ino_t>(number).value_or(0));
-    }
-    // The mode of the link tells how the file was opened, without touching its file system.
-    struct stat status {};
-    if (!has_our_root || !target.starts_with('/') || lstat(link.c_str(), &status) != 0) continue;
-    const bool writes = (status.st_mode & S_IWUSR) != 0;
-    sample.usage.note(target, writes ? Access::kWrite : Access::kRead, member);
-    if (writes && sample.open_for_writing.size() < kMostFiles)
-      sample.open_for_writing.insert(target);
-  }
+  const Descriptors open = descriptors_of(pid);
+  sample.sockets.insert_range(open.sockets);
+  if (!has_our_root) return;
+  for (const std::string& path : open.read) sample.usage.note(path, Access::kRead, member);
+  for (const std::string& path : open.written) sample.note_open_for_writing(path, member);
 }
 
 void sample_mappings(pid_t pid, const std::string& member, Usage& usage) {
@@ -141,6 +132,13 @@ std::string container_of(pid_t pid) {
   return "";
 }
 
+bool is_managed_unit(const std::string& unit) {
+  const std::string drop_in =
+      base::cat(model::kAdministratorsUnits, "/", unit, ".d/", model::kConditionDropIn);
+  return access(drop_in.c_str(), F_OK) == 0 ||
+         access(model::permit_path(model::kClaimPermits, unit).c_str(), F_OK) == 0;
+}
+
 bool is_in_container(pid_t pid) {
   struct stat ours {};
   struct stat theirs {};
@@ -162,10 +160,40 @@ ProcessTable list_processes() {
   }
   for (const pid_t pid : ownerless) {
     const auto parent = status_number(read_text(proc_path(pid, "status")), "PPid").value_or(0);
+    const std::string container = container_of(pid);
+    (container.empty() ? table.others : table.by_container[container]).push_back(pid);
     const auto found = owners.find(static_cast<pid_t>(parent));
-    if (found != owners.end()) table.with_lost_children.insert(found->second);
+    if (found == owners.end()) continue;
+    table.with_lost_children.insert(found->second);
+    if (!container.empty()) table.containers_by_owner[found->second].insert(container);
   }
   return table;
+}
+
+Descriptors descriptors_of(pid_t pid) {
+  constexpr std::string_view kSocket = "socket:[";
+  Descriptors open;
+  for (const std::string& link : list_folder(proc_path(pid, "fd"), kMostDescriptors)) {
+    std::string target = read_link(link);
+    if (target.starts_with(kSocket)) {
+      const std::string number = target.substr(kSocket.size(), target.size() - kSocket.size() - 1);
+      open.sockets.push_back(base::parse_integer<ino_t>(number).value_or(0));
+    }
+    // The mode of the link tells how the file was opened, without touching its file system.
+    struct stat status {};
+    if (target.starts_with('/') && lstat(link.c_str(), &status) == 0)
+      ((status.st_mode & S_IWUSR) != 0 ? open.written : open.read).push_back(std::move(target));
+  }
+  return open;
+}
+
+std::string program_of(pid_t pid) {
+  return std::string(base::trim(read_text(proc_path(pid, "comm"))));
+}
+
+void ProcessSample::note_open_for_writing(const std::string& path, const std::string& member) {
+  usage.note(path, Access::kWrite, member);
+  if (open_for_writing.size() < kMostFiles) open_for_writing.insert(path);
 }
 
 void sample_processes(const std::vector<pid_t>& pids, const std::string& member,

@@ -1,9 +1,13 @@
 #include <algorithm>
+#include <ranges>
 
+#include "crmd/survey/core/host_named_data.h"
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/node/engines.h"
+#include "crmd/survey/node/foreign_programs.h"
 #include "crmd/survey/node/host_name.h"
 #include "crmd/survey/node/inspection.h"
+#include "crmd/survey/node/launchers.h"
 #include "crmd/survey/node/owners.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -13,42 +17,6 @@ namespace systole::observer {
 namespace {
 
 constexpr const char* kReloadUnits = "systemctl daemon-reload";
-/// The children of these programs have another control group or another root.
-constexpr std::string_view kLaunchers =
-    "conmon containerd ctr docker docker-compose dockerd incus libvirtd lxc lxc-start machinectl "
-    "nerdctl podman podman-compose systemd-nspawn systemd-run virsh";
-
-/// The commands of a unit. Without a process, they include the scripts that have ended.
-std::string commands_of(Survey& survey, const std::string& owner) {
-  std::string text = base::join(survey.unit(owner).values("ExecStart"), "\n");
-  if (!survey.processes_of(owner).empty()) return text;
-  for (const std::string& path : mentioned_paths(text)) {
-    const Contents::Summary* summary = survey.summary_of(survey.disk().resolve(path).path);
-    if (summary != nullptr && summary->is_settings) text += "\n" + read_text(path);
-  }
-  return text;
-}
-
-/// What takes the work of a unit or an agent out of the observer's sight; empty if nothing does.
-std::string find_launcher(Survey& survey, const std::string& owner) {
-  const Unit& unit = survey.unit(owner);
-  if (unit.related("Requires BindsTo").contains("docker.service")) return "docker";
-  std::string commands = commands_of(survey, owner);
-  for (const pid_t pid : survey.processes_of(owner)) {
-    if (is_in_container(pid)) return "a container";
-    commands += "\n" + read_link(base::cat("/proc/", pid, "/exe"));
-  }
-  for (const std::string_view name : base::split(kLaunchers, " ")) {
-    if (calls(commands, name)) return std::string(name);
-  }
-  // pam_systemd moves su and its children to a session.
-  const pid_t main = base::parse_integer<pid_t>(unit.value("MainPID")).value_or(0);
-  const bool has_left = main > 0 ? owner_of(main).value_or(owner) != owner
-                                 : survey.processes_of(owner).empty() &&
-                                       (calls(commands, "su") || calls(commands, "runuser"));
-  if (has_left) return "a login session";
-  return survey.has_lost_children(owner) ? "a login session or another scope" : "";
-}
 
 /// Makes the profile of one service.
 ///
@@ -66,17 +34,21 @@ class Profiler {
         files_(survey, memory.usage, profile_.needs),
         description_{profile_.needs, files_} {}
 
-  Profile run(Caller caller, const std::optional<LocalData>& on_mount) && {
-    if (on_mount) description_.local_data.push_back(*on_mount);
+  Profile run(Caller caller, std::vector<LocalData> known_data) && {
+    description_.local_data = std::move(known_data);
     for (const std::string& path : service_.paths) files_.add_demanded(path);
     for (const Member& member : service_.members) describe_member(member, caller);
     describe_usage();
     if (service_.is_new) guess_data();
-    files_.add_applications();
+    // The daemon compares these folders as a whole, apart from any service.
+    if (caller == Caller::kCommand) files_.add_applications();
     survey_.add_packages(profile_.needs);
     describe_accounts();
     const std::vector<Listener> listeners = describe_listeners();
     profile_.findings = judge_serving_node(service_, profile_, description_.local_data, listeners);
+    if (!service_.is_cloned)
+      profile_.findings.append_range(judge_foreign_processes(
+          service_, profile_.node, find_foreign_processes(survey_, service_)));
     profile_.folders = files_.homes();
     profile_.open_for_writing = std::move(sample_.open_for_writing);
     return std::move(profile_);
@@ -159,8 +131,10 @@ class Profiler {
       made_by_systemd_.push_back("/var/log/" + each);
     for (const std::string& each : unit.related("CacheDirectory"))
       made_by_systemd_.push_back("/var/cache/" + each);
-    for (const std::string& each : unit.related("StateDirectory"))
-      usual_data_.insert(made_by_systemd_.emplace_back("/var/lib/" + each));
+    for (const std::string& each : unit.related("StateDirectory")) {
+      const std::string& path = made_by_systemd_.emplace_back("/var/lib/" + each);
+      if (!member.runs_jobs()) state_directories_.insert(path);
+    }
     // systemd fails the start if one of these is missing, unless it begins with "-".
     for (const std::string& each : unit.related("ReadWritePaths WorkingDirectory")) {
       if (lies_in_any(each, "/home /opt /srv /var/cache /var/lib /var/log /var/spool"))
@@ -187,13 +161,17 @@ class Profiler {
 
   /// Many programs have no file open while they are idle, so convention must stand in for a watch.
   void guess_data() {
+    usual_data_.insert_range(state_directories_);
     for (const std::string& each : usual_data_) {
       const std::string path = survey_.disk().resolve(each).path;
       const auto is_inside = [&](const std::string& mount) { return lies_in(mount, path); };
       std::size_t budget = 500;
+      // The unit announces data there, and it is cheaper to mirror the folder while it is empty.
+      const bool is_announced = service_.has_mirror && state_directories_.contains(each) &&
+                                survey_.disk().status_of(path);
       if (std::ranges::none_of(survey_.cluster().mounts, is_inside) &&
           std::ranges::count(description_.local_data, path, &LocalData::path) == 0 &&
-          has_data(path, budget))
+          (is_announced || has_data(path, budget)))
         description_.local_data.push_back({LocalData::Kind::kLikelyDirectory, path});
     }
   }
@@ -201,7 +179,9 @@ class Profiler {
   bool has_data(const std::string& path, std::size_t& budget) {
     const auto status = budget > 0 ? survey_.disk().status_of(path) : std::nullopt;
     const bool is_folder = status && S_ISDIR(status->st_mode);
-    if (!status || classify(is_folder ? path + "/" : path) != PathClass::kOrdinary) return false;
+    if (!status || classify(is_folder ? path + "/" : path) != PathClass::kOrdinary ||
+        survey_.disk().is_scratch(path))
+      return false;
     --budget;
     if (!is_folder) return S_ISREG(status->st_mode) && status->st_size > 0;
     // A queue is empty most of the time.
@@ -246,7 +226,9 @@ class Profiler {
         require_folder(each.first);
     }
     for (const std::string& path : files_.named_caches()) require_cache_folder(path);
-    for (const auto& each : usage.written) describe_written(each.first);
+    for (const auto& [path, writer] : usage.written) {
+      if (service_.keeps_data_through(writer)) describe_written(path);
+    }
     profile_.needs.has_hosts = usage.read.contains(kHostsFile);
     if (profile_.needs.has_hosts) profile_.needs.hosts = survey_.hosts();
   }
@@ -299,6 +281,11 @@ class Profiler {
     std::set<Listener> own(description_.published_ports.begin(),
                            description_.published_ports.end());
     std::vector<Listener> others;
+    describe_servers(survey_, service_, sample_.sockets, profile_.needs);
+    // Docker's proxy has the ports that a project has published.
+    std::erase_if(profile_.needs.servers, [&](const Server& each) {
+      return std::ranges::contains(own, each.port, &Listener::port);
+    });
     for (const auto& [socket, listener] : survey_.listeners()) {
       // Whoever listens at the service's address works for it, as systemd does for a socket unit.
       if (sample_.sockets.contains(socket) ||
@@ -314,9 +301,13 @@ class Profiler {
     for (const Listener& each : own) {
       const bool is_shared = std::ranges::any_of(
           others, [&](const Listener& other) { return other.conflicts_with(each); });
-      if (!is_shared && !has_ephemeral_port(each)) profile_.needs.listeners.push_back(each);
-      if (!each.is_wildcard() && !each.address.starts_with("127.") && each.address != "::1" &&
-          !each.address.starts_with("fe80:") &&
+      // The standby must run such a server, so its port is not expected to be free.
+      const bool is_foreign = std::ranges::any_of(profile_.needs.servers, [&](const Server& one) {
+        return one.port == each.port && survey_.service_of(one.name).empty();
+      });
+      if (!is_shared && !is_foreign && !has_ephemeral_port(each))
+        profile_.needs.listeners.push_back(each);
+      if (!each.is_wildcard() && !each.is_loopback() && !each.address.starts_with("fe80:") &&
           std::ranges::count(survey_.cluster().addresses, each.address) == 0 &&
           !follows_all_addresses(each, own, addresses))
         bound.insert(each.address);
@@ -351,8 +342,24 @@ class Profiler {
   FileCollector files_;
   Description description_;
   std::set<std::string> usual_data_;  ///< such as /var/lib/redis for /etc/redis
+  std::set<std::string> state_directories_;
   std::vector<std::string> made_by_systemd_ = {"/var/lib/private", "/var/log/private"};
 };
+
+/// The first of the files on the mounts that is named after this host, and still exists.
+std::optional<LocalData> find_host_named_data(Survey& survey, const Service& service,
+                                              Usage::Paths& written) {
+  // Each look starts a process.
+  constexpr int kMostLooks = 3;
+  for (const std::string& path :
+       data_named_after(own_host_name(), survey.cluster().nodes, service, written) |
+           std::views::take(kMostLooks)) {
+    if (!is_missing_on_mount(path, survey.queries()))
+      return LocalData{LocalData::Kind::kNamedAfterHost, path};
+    std::erase_if(written, [&](const auto& each) { return lies_in(each.first, path); });
+  }
+  return std::nullopt;
+}
 
 }  // namespace
 
@@ -367,6 +374,7 @@ void forget_obsolete(Survey& survey, const Service& service, Usage& usage) {
     std::erase_if(*paths, [&](const auto& each) {
       const auto status = survey.disk().status_of(each.first);
       return !status || (status->st_mode & S_IFMT) != type ||
+             survey.disk().is_scratch(each.first) ||
              std::ranges::count(service.members, each.second, &Member::id) == 0;
     });
   }
@@ -378,15 +386,22 @@ void append_settings(Survey& survey, const Service& service, Memory& memory, std
 
 Profile describe_service(Survey& survey, const Service& service, Caller caller, Memory& memory) {
   ProcessSample sample{.usage = std::move(memory.usage)};
+  std::vector<LocalData> data;
   for (const Member& member : service.members) {
     for (const std::string& owner : survey.owners_of(member))
       sample_processes(survey.processes_of(owner), member.id, sample);
+    for (const std::string& id : containers_of(survey, member))
+      data.append_range(sample_container(survey, id, member.id, sample));
   }
   memory.usage = std::exchange(sample.usage, {});
-  // The files on the mounts are known only until they are forgotten below.
-  const auto on_mount = find_data_named_after(own_host_name(), service, memory.usage);
+  std::vector<std::string> hosts = survey.cluster().nodes;
+  hosts.push_back(own_host_name());
+  // All other files on the mounts are forgotten. These must stay known while they are closed.
+  Usage::Paths named = written_under_host_names(service, memory.usage, hosts);
+  if (const auto found = find_host_named_data(survey, service, named)) data.push_back(*found);
   forget_obsolete(survey, service, memory.usage);
-  return Profiler(survey, service, memory, std::move(sample)).run(caller, on_mount);
+  memory.usage.written.merge(named);
+  return Profiler(survey, service, memory, std::move(sample)).run(caller, std::move(data));
 }
 
 }  // namespace systole::observer

@@ -9,6 +9,7 @@
 
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/node/engines.h"
+#include "crmd/survey/node/foreign_programs.h"
 #include "crmd/survey/node/inspection.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -64,11 +65,7 @@ std::optional<Listener> with_holder(Survey& survey, const Service& service, ino_
   const std::string triggered = pid == 1 ? owner.substr(0, owner.rfind('.')) + ".service" : owner;
   if (!found || survey.service_of(triggered) == service.name) return std::nullopt;
   const std::string& container = *found;
-  // These units start other people's programs.
-  if (std::ranges::count(
-          base::split("atd.service cron.service docker.service ssh.service sshd.service", " "),
-          owner) > 0)
-    owner.clear();
+  if (runs_others_programs(owner)) owner.clear();
   if (!container.empty()) {
     listener.holder = "the container " + container;
     listener.release = "docker stop " + base::shell_quote(container);
@@ -82,8 +79,7 @@ std::optional<Listener> with_holder(Survey& survey, const Service& service, ino_
     listener.release =
         (is_transient ? "systemctl stop " : "systemctl disable --now ") + base::shell_quote(owner);
   } else if (pid > 1) {
-    listener.holder =
-        base::cat(base::trim(read_text(base::cat("/proc/", pid, "/comm"))), " (process ", pid, ")");
+    listener.holder = base::cat(program_of(pid), " (process ", pid, ")");
     listener.release = base::cat("kill ", pid);
   } else {
     listener.holder = "the system";
@@ -133,6 +129,7 @@ model::ServiceReadiness judge_standby(Survey& survey, const Service& service,
   inspect_programs(survey, needs, found);
   inspect_files(survey, needs, found);
   inspect_listeners(survey, service, needs, found);
+  inspect_servers(survey, needs, found);
   inspect_docker(survey, needs, found);
   inspect_libvirt(survey, needs, found);
   survey.accounts().list_all(survey.digester(), memory.passwords, found);

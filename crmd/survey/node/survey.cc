@@ -7,6 +7,7 @@
 
 #include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
+#include "lib/model/start_condition.h"
 
 namespace systole::observer {
 namespace {
@@ -16,7 +17,7 @@ constexpr const char* kShownProperties =
     "ExecStartPre,"
     "ExecStartPost,ExecStop,WorkingDirectory,User,StateDirectory,LogsDirectory,Triggers,Wants,"
     "Requires,BindsTo,"
-    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory,MainPID,CanReload";
+    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory,MainPID,CanReload,Type,Transient,TriggeredBy";
 
 std::string short_host_name() {
   utsname names{};
@@ -30,6 +31,13 @@ std::uint64_t capabilities_of(const std::string& path) {
   vfs_ns_cap_data value{};
   if (lgetxattr(path.c_str(), "security.capability", &value, sizeof value) <= 0) return 0;
   return std::uint64_t{le32toh(value.data[1].permitted)} << 32U | le32toh(value.data[0].permitted);
+}
+
+/// Each node writes the start conditions of its units by itself, with their folders.
+bool has_only_our_condition(const std::string& folder) {
+  if (folder_of(folder) != model::kAdministratorsUnits || !folder.ends_with(".d")) return false;
+  const std::vector<std::string> entries = list_folder(folder, 2);
+  return entries.size() == 1 && name_of(entries.front()) == model::kConditionDropIn;
 }
 
 /// The job of a timer or a socket, and the units that start and stop with `unit`.
@@ -121,8 +129,18 @@ std::string Survey::service_of(const std::string& owner) {
   return "";
 }
 
-const std::vector<pid_t>& Survey::processes_of(const std::string& owner) {
+const Unit& Survey::foreign_unit(const std::string& name) {
+  if (unit(name).id().empty()) show_units({name});
+  return unit(name);
+}
+
+const ProcessTable& Survey::processes() {
   if (!processes_) processes_ = list_processes();
+  return *processes_;
+}
+
+const std::vector<pid_t>& Survey::processes_of(const std::string& owner) {
+  processes();
   return processes_->by_owner[owner];
 }
 
@@ -157,6 +175,7 @@ File Survey::describe_file(const std::string& path, bool with_content) {
   if (!status)
     return {disk_.place_of(path) == Disk::Place::kNetwork ? Type::kRemoteMount : Type::kAbsent};
   const mode_t mode = status->st_mode;
+  if (S_ISDIR(mode) && has_only_our_condition(path)) return {};
   if (S_ISLNK(mode)) {
     // Tools differ in whether they write relative or absolute targets.
     const std::string target = read_link(path);

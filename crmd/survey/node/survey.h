@@ -57,6 +57,10 @@ class Survey {
   /// The service that has this owner; empty if there is none.
   std::string service_of(const std::string& owner);
 
+  /// Asks systemd about a unit that no member names.
+  const Unit& foreign_unit(const std::string& name);
+
+  const ProcessTable& processes();
   const std::vector<pid_t>& processes_of(const std::string& owner);
   bool has_lost_children(const std::string& owner);  ///< see ProcessTable
   const std::map<ino_t, Listener>& listeners();

@@ -21,14 +21,14 @@ from tests.system.package import (bad_days, cluster_commands, containers, fence_
                                   footprint, foreign_cluster, founding, guests, habits, leaks, live, manual, pair, playbook,
                                   reconfiguring, refusals, remote, scenarios, service_upgrade, service_values, services,
                                   streaming, units, witness)
-from tests.system.package import conditions, jobs, patient_checks, updates
+from tests.system.package import conditions, jobs, patient_checks, updates, written_data
 
 TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
          "first": first_cluster.follow_page, "setup": cluster_commands.set_up_cluster, "levels": fence_levels.fence_through_levels,
          "foreign": foreign_cluster.without_names, "foreign-sbd": foreign_cluster.beside_sbd,
          "shipped": services.shipped_units, "health": services.health_checks, "habits": habits.live_with_habits,
-         "patience": patient_checks.recover_gently, "jobs": jobs.follow_service,
+         "patience": patient_checks.recover_gently, "written": written_data.find_written_data, "jobs": jobs.follow_service,
          "tasks": first_year.tasks, "drills": first_year.drills, "streaming": streaming.switch_and_fail_over,
          "updates": updates.update_packages, "conditions": conditions.keep_conditions,
          "tutorial": first_cluster.follow_page_only, **fence_devices.TESTS,

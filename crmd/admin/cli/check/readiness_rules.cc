@@ -38,6 +38,10 @@ void add_observed(const model::ReadinessFinding& observed, Finding& finding) {
               observed.subject.starts_with('/')
           ? "Copy it from the node that has the right version, or delete it."
           : base::cat("Run this as root on ", node, ".");
+  if (!observed.repair_node.empty() &&
+      observed.text.starts_with(base::cat(observed.subject, " exists on ", node, ",")))
+    finding.fix =
+        base::cat("Run this as root on ", node, ", or delete it there if it is obsolete.");
   finding.commands = {observed.repair};
 }
 

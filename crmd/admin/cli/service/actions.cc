@@ -6,6 +6,7 @@
 #include "crmd/admin/services/description.h"
 #include "crmd/admin/services/jobs.h"
 #include "crmd/admin/services/mirror_directories.h"
+#include "crmd/admin/services/own_folders.h"
 #include "crmd/admin/services/service_change.h"
 #include "crmd/admin/services/stopping.h"
 #include "crmd/admin/services/unused_mount_points.h"
@@ -15,7 +16,8 @@
 namespace systole::crmd::service_command {
 namespace {
 
-using Derivation = std::function<base::Result<services::Service>(const services::Service&)>;
+using Derivation = std::function<base::Result<services::Service>(const services::Service&,
+                                                                 xml::Element configuration)>;
 
 /// Reads the service, and gives `work` its difference from the value that `derive` makes of it.
 base::Result<void> plan_difference(const facts::Source& source, const std::string& name,
@@ -27,7 +29,7 @@ base::Result<void> plan_difference(const facts::Source& source, const std::strin
     return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
   work.review().nodes().leave_out_voters(configuration);
   const auto before = services::read_service(configuration, name);
-  const auto after = before ? derive(*before) : before;
+  const auto after = before ? derive(*before, configuration) : before;
   const auto added = after ? work.add(configuration, {*before, *after}) : after.error();
   return added ? added : work.review().runner().explain(added.error());
 }
@@ -63,12 +65,16 @@ void describe_removal(const services::Service& present, const std::string& name,
 base::Result<int> add_service(cli::Call& call, change::Application& application,
                               const std::string& name) {
   services::ServiceChange work(call, application.source());
-  const auto planned =
-      plan_difference(application.source(), name, work, [&](const services::Service& present) {
+  const auto planned = plan_difference(
+      application.source(), name, work,
+      [&](const services::Service& present, xml::Element configuration) {
         // An earlier run may have been forced while a node could not be reached.
         for (const services::Member& member : present.members)
           work.review().examine_again(member.id);
-        const services::Words words = services::read_words(call);
+        services::Words words = services::read_words(call);
+        if (!call.has(services::kNoOwnFolders))
+          words = services::with_own_folders(std::move(words), present, configuration,
+                                             work.review().nodes(), work.review().work());
         note_named_jobs(words, work);
         auto service = services::as_added(present, words);
         if (service && present.form == services::Service::Form::kAbsent &&
@@ -86,8 +92,8 @@ base::Result<int> change_service(cli::Call& call, change::Application& applicati
     return {base::Errc::kUsage, "say what to change; see systole service change --help"};
   services::ServiceChange work(call, application.source());
   note_named_jobs(added, work);
-  const auto planned =
-      plan_difference(application.source(), name, work, [&](services::Service present) {
+  const auto planned = plan_difference(
+      application.source(), name, work, [&](services::Service present, xml::Element) {
         services::Relations& relations = present.relations;
         for (const std::string& other : call.values(kIndependentOf)) {
           for (auto* names : {&relations.with, &relations.apart_from, &relations.after})

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/services/kind.h"
+#include "crmd/admin/services/own_folders.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::service_command {
@@ -116,6 +117,7 @@ std::vector<cli::CommandOption> own_options(std::string_view action) {
   for (const services::Word& word : services::all_words()) {
     if (action == "add" || action == "change") options.push_back(word.option);
   }
+  if (action == "add") options.push_back(services::kNoOwnFolders);
   if (action == "change") options.insert(options.end(), {kRemove, kIndependentOf});
   if (action == "remove") options.push_back(kKeepOn);
   return options;
@@ -123,7 +125,7 @@ std::vector<cli::CommandOption> own_options(std::string_view action) {
 
 std::vector<cli::CommandOption> options_of_any_action() {
   std::vector<cli::CommandOption> options = own_options("change");
-  options.push_back(kKeepOn);
+  options.insert(options.end(), {services::kNoOwnFolders, kKeepOn});
   return options;
 }
 

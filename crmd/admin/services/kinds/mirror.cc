@@ -15,8 +15,6 @@
 namespace systole::crmd::services {
 namespace {
 
-constexpr Word kMirror{{"mirror", 0, "DISK,DIRECTORY[,TYPE]",
-                        "Mirror a blank disk between two nodes,\nand move the directory to it"}};
 constexpr Word kFrom{{"from", 0, "NODE", "The node whose data the mirror gets"}, Word::Form::kOne};
 constexpr Word kOn{
     {"on", 0, "NODE,NODE", "The nodes of the mirror, if the cluster\nhas more than two"},
@@ -185,7 +183,8 @@ class MirrorKind final : public Kind {
            "default from this node, and keeps the original as DIRECTORY.before-mirror. It never\n"
            "erases a disk, and takes the disks of an earlier mirror back with their data. After\n"
            "an interruption, run it again. --mirror DIRECTORY puts a further directory on the\n"
-           "same mirror, also later.\n";
+           "same mirror, also later. 'service add' does that by itself for the folders in which\n"
+           "the units keep their state, such as /var/lib/NAME, unless you give --no-own-folders.\n";
   }
   bool runs(const ocf::AgentName& agent) const override {
     return model::traits_of(agent).is(model::AgentRole::kMirror);

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "crmd/survey/core/accounts.h"
+#include "crmd/survey/core/foreign_programs.h"
+#include "crmd/survey/core/host_named_data.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 
@@ -33,6 +35,16 @@ class StandbyComparison : public testing::Test {
     serving.list_all(base::md5_hex, serving_passwords, needs);
     keep_needed_accounts(use, needs);
     standby.list_all(base::md5_hex, standby_passwords, has);
+  }
+
+  /// What is named after `host`, if the member `writer` has written these files.
+  std::vector<std::string> named_after(const std::string& host,
+                                       const std::vector<std::string>& paths,
+                                       const std::string& writer = "u") const {
+    Usage usage;
+    for (const std::string& path : paths) usage.note(path, Access::kWrite, writer);
+    return data_named_after(host, {host, "node2"}, service,
+                            written_under_host_names(service, usage, {host, "node2"}));
   }
 
   static File packaged(const std::string& digest, const std::string& package = "app") {
@@ -120,13 +132,15 @@ TEST_F(StandbyComparison, ComparesHostsByName_WithoutTheNodesOwn) {
   EXPECT_THAT(findings(), ElementsAre("host-differs:api  systole sync web"));
 }
 
-TEST_F(StandbyComparison, ComparesTheIdsOfPeopleAndOwners_AndNoOthers) {
+TEST_F(StandbyComparison, ComparesTheIdsOfOwners_AndNoOthers) {
   const Accounts serving("db:x:101:0\nmta:x:102:0\nsales:x:1000:0\n", "", "");
   const Accounts standby("db:x:102:0\nmta:x:101:0\nsales:x:1001:0\n", "", "");
   set_accounts(serving, standby, {.process_users = {101, 102}, .owning_users = {101}});
   EXPECT_THAT(findings(),
               ElementsAre("account-differs:db b /usr/share/systole/set-id user db 101"));
-  set_accounts(serving, standby, {.process_users = {0, 102}});
+  set_accounts(serving, standby, {.process_users = {0, 102}, .reads_passwords = true});
+  EXPECT_THAT(findings(), IsEmpty());
+  set_accounts(serving, standby, {.process_users = {0, 102}, .owning_users = {1000}});
   EXPECT_THAT(findings(),
               ElementsAre("account-differs:sales b /usr/share/systole/set-id user sales 1000"));
 }
@@ -155,42 +169,135 @@ TEST_F(StandbyComparison, FindsRightsThatOnlyTheStandbyGives) {
   set_accounts(
       {"u:x:1000:0\n", "team:x:1005:\ncdrom:x:24:\n", "u:!h:1\n"},
       {"u:x:1000:0\nleft:x:1001:0\n", "team:x:1005:u\ncdrom:x:24:u\n", "u:h:1\nleft:h:1\n"},
-      {.process_users = {0}});
-  EXPECT_THAT(findings(), ElementsAre(HasSubstr("account-differs:left b usermod --lock"),
-                                      "account-differs:u b gpasswd -d u team && usermod --lock u"));
+      {.process_users = {0}, .owning_users = {1000}, .owning_groups = {1005}});
+  EXPECT_THAT(findings(), ElementsAre("account-differs:u b gpasswd -d u team && usermod --lock u"));
 }
 
 TEST_F(StandbyComparison, AcceptsOtherSalts_ButNotAChangeOnOneNode) {
   const Accounts standby("u:x:1000:0\n", "", "u:salt-b:7\n");
-  set_accounts({"u:x:1000:0\n", "", "u:salt-a:7\n"}, standby, {.reads_passwords = true});
+  const AccountUse use{.owning_users = {1000}, .reads_passwords = true};
+  set_accounts({"u:x:1000:0\n", "", "u:salt-a:7\n"}, standby, use);
   EXPECT_THAT(findings(), IsEmpty());
   const Accounts changed("u:x:1000:0\n", "", "u:secret:7\n");
-  set_accounts(changed, standby, {.reads_passwords = true});
+  set_accounts(changed, standby, use);
   EXPECT_THAT(findings(), ElementsAre(HasSubstr("chpasswd -e")));
   EXPECT_THAT(to_text(profile), testing::Not(HasSubstr("secret")));
-  set_accounts(changed, changed, {.reads_passwords = true});
+  set_accounts(changed, changed, use);
   EXPECT_THAT(findings(), IsEmpty());
 }
 
-TEST_F(StandbyComparison, FindsDataOutside_OnlyIfTheServiceHasAMount) {
+TEST_F(StandbyComparison, FindsDataOutside_UnlessTheServiceIsStateless) {
   const std::vector<LocalData> data = {{LocalData::Kind::kDirectory, "/var/lib/db"}};
   EXPECT_THAT(lines(judge_serving_node(service, profile, data, {})),
               ElementsAre(HasSubstr("data-outside:/var/lib/db a")));
   service.members.erase(service.members.begin());
+  const model::ReadinessFindings without_mount = judge_serving_node(service, profile, data, {});
+  ASSERT_THAT(lines(without_mount), ElementsAre("data-outside:/var/lib/db a "));
+  EXPECT_THAT(without_mount[0].text, HasSubstr("--mirror DISK,/var/lib/db"));
+  service.is_stateless = true;
   EXPECT_THAT(judge_serving_node(service, profile, data, {}), IsEmpty());
 }
 
-TEST_F(StandbyComparison, FindsAFolderOfDataThatIsNamedAfterTheHost) {
-  Usage usage;
-  for (const char* path : {"/srv/mail/ann/cur/1.M2.a", "/srv/mail/ann@a.example.net/index",
-                           "/srv/mq/rabbit@localhost/0.rdq", "/var/lib/mq/rabbit@a/0.rdq"})
-    usage.note(path, Access::kWrite, "u");
-  EXPECT_FALSE(find_data_named_after("a.example.org", service, usage));
-  usage.note("/srv/mq/rabbit@a/stores/0.rdq", Access::kWrite, "u");
-  const auto found = find_data_named_after("a.example.org", service, usage);
-  ASSERT_TRUE(found);
-  EXPECT_THAT(lines(judge_serving_node(service, profile, {*found}, {})),
-              ElementsAre(HasSubstr("data-outside:/srv/mq/rabbit@a a")));
+TEST_F(StandbyComparison, FindsDataThatAreNamedAfterTheHost) {
+  EXPECT_THAT(named_after("a.example.org", {"/srv/mq/rabbit@a/stores/0.rdq"}),
+              ElementsAre("/srv/mq/rabbit@a"));
+  EXPECT_THAT(named_after("node1.example.org",
+                          {"/srv/db/node1-bin.000001", "/srv/queue/node1.example.org/1",
+                           "/srv/queue/node1.example.org/2"}),
+              ElementsAre("/srv/db/node1-bin.000001", "/srv/queue/node1.example.org"));
+}
+
+TEST_F(StandbyComparison, IgnoresTheHostsName_WhereNothingLooksForIt) {
+  EXPECT_THAT(named_after("a.example.org",
+                          {"/srv/mail/ann/cur/1.M2.a", "/srv/mail/ann@a.example.net/index",
+                           "/srv/mq/rabbit@localhost/0.rdq", "/var/lib/mq/rabbit@a/0.rdq"}),
+              IsEmpty());
+  EXPECT_THAT(named_after("node1", {"/srv/db/node1.pid", "/srv/db/node1.err", "/srv/node1-slow.log",
+                                    "/srv/ann/new/1799412345.M2P7.node1,S=12", "/srv/node10/x",
+                                    "/srv/dump-node1-2027-01-08.sql", "/srv/graphs/node1/load.rrd",
+                                    "/srv/graphs/node2/load.rrd"}),
+              IsEmpty());
+  EXPECT_THAT(named_after("mail", {"/srv/mail/index", "/srv/mail.db"}), IsEmpty());
+  service.members.push_back({"job", Member::Kind::kUnit, "dump.timer"});
+  EXPECT_THAT(named_after("node1", {"/srv/node1.sql"}, "job"), IsEmpty());
+}
+
+TEST_F(StandbyComparison, NeverAdvisesToDeleteAFileThatOnlyTheStandbyHas) {
+  needs.has_hosts = true;
+  has.hosts["old"] = "1";
+  EXPECT_THAT(findings(), ElementsAre("host-differs:old  systole sync web --delete"));
+  has.files["/etc/app/main.cfg"] = {File::Type::kFile};
+  EXPECT_THAT(findings(),
+              ElementsAre("host-differs:old  systole sync web",
+                          "file-differs:/etc/app/main.cfg b systole sync /etc/app/main.cfg"));
+}
+
+TEST_F(StandbyComparison, ReplacesTheAdviceOfRelease6_ToDeleteAFile) {
+  const model::ReadinessFindings published = {
+      {"host-differs", "old", "The entry differs", "systole sync web --delete"},
+      {"file-differs", "/etc/a b", "/etc/a b exists on b, but not on a",
+       "systole sync web --delete"}};
+  const model::ReadinessReport report = model::parse_readiness_value(
+      model::readiness_value({.services = {{"web", "a", true, published}}}));
+  EXPECT_THAT(lines(report.services.at(0).findings),
+              ElementsAre("host-differs:old  systole sync web",
+                          "file-differs:/etc/a b b systole sync '/etc/a b'"));
+}
+
+TEST_F(StandbyComparison, FindsAForeignServerOnTheMount) {
+  EXPECT_THAT(
+      lines(judge_foreign_processes(service, "a",
+                                    {{"db@next.service", "db", "/srv", false, true},
+                                     {"db@next.service", "db", "/srv", true},
+                                     {"queue.service", "worker", "/srv", true},
+                                     {"", "by-hand", "/srv", false, true}})),
+      ElementsAre("foreign-process:db@next.service  systole service change web --unit db@next",
+                  "foreign-process:queue.service  systole service change web --unit queue",
+                  "foreign-process:by-hand  "));
+}
+
+TEST_F(StandbyComparison, IgnoresShellsAndJobsOnTheMount) {
+  EXPECT_THAT(judge_foreign_processes(service, "a",
+                                      {{"", "vi", "/srv", true},
+                                       {"ssh.service", "sftp-server", "/srv", true},
+                                       {"user@1000.service", "tar", "/srv", true},
+                                       {"cron.service", "pg_dump", "/srv", true},
+                                       {"backup.service", "restic", "/srv", true, false, true}}),
+              IsEmpty());
+}
+
+TEST_F(StandbyComparison, RequiresAForeignServerOnTheStandby) {
+  needs.servers = {{"80/tcp", "10.0.0.9", "proxy.service", "", true}};
+  EXPECT_THAT(
+      findings(),
+      ElementsAre("foreign-process:proxy.service  systole service change web --unit proxy"));
+  has.servers = {{"80/tcp"}};
+  EXPECT_THAT(findings(), IsEmpty());
+}
+
+TEST_F(StandbyComparison, RequiresTheSameHostKeys_IfTheMachinesSshdServes) {
+  needs.servers = {{"22/tcp", "10.0.0.9", "sshd", "keys of a"}};
+  has.servers = {{.port = "22/tcp", .host_keys = "keys of b"}};
+  EXPECT_THAT(findings(), ElementsAre("foreign-process:sshd  "));
+  has.servers[0].host_keys = "keys of a";
+  EXPECT_THAT(findings(), IsEmpty());
+  // Release 0.6 skips only this kind of row.
+  EXPECT_THAT(to_text(profile), HasSubstr(" service,,server,"));
+}
+
+TEST(SecondSshd, UsesTheMachinesKeys_UnlessItNamesOthers) {
+  EXPECT_TRUE(uses_machine_keys("Port 2222\n#HostKey /etc/sftp/key\nHostKeyAlgorithms ssh-rsa\n"));
+  EXPECT_TRUE(uses_machine_keys("HostKey /etc/ssh/ssh_host_rsa_key\n"));
+  EXPECT_FALSE(uses_machine_keys("hostkey /etc/sftp/ssh_host_rsa_key\n"));
+}
+
+TEST_F(StandbyComparison, ExpectsANewServerThatBindsEachAddress_AtItsOwnToo) {
+  const std::vector<Listener> each = {{"5060/udp", "10.0.0.1"}, {"5060/udp", "127.0.0.1"}};
+  EXPECT_THAT(judge_serving_node(service, profile, {}, each), testing::SizeIs(1));
+  service.is_new = true;
+  EXPECT_THAT(judge_serving_node(service, profile, {}, each), IsEmpty());
+  needs.bound_addresses["10.0.0.1"] = "/etc/sip.conf";
+  EXPECT_THAT(judge_serving_node(service, profile, {}, each), testing::SizeIs(1));
 }
 
 TEST_F(StandbyComparison, ComparesTheHomeOfASystemAccount_IfItOwnsFilesAndHasAShell) {

@@ -7,6 +7,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
@@ -20,6 +21,7 @@
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/model/rows.h"
+#include "lib/model/start_condition.h"
 #include "lib/process/unique_fd.h"
 
 namespace systole::observer {
@@ -45,9 +47,9 @@ class ObservedNode : public testing::Test {
     std::ofstream(path) << text;
   }
 
-  Profile describe() {
+  Profile describe(Caller caller = Caller::kDaemon) {
     Survey survey(caches, node, cluster, services);
-    return describe_service(survey, services[0], Caller::kDaemon, memory);
+    return describe_service(survey, services[0], caller, memory);
   }
 
   /// The subjects of the findings, with this machine as it is now for the standby.
@@ -57,6 +59,21 @@ class ObservedNode : public testing::Test {
     for (const auto& each : judge_standby(survey, services[0], profile, standby_memory).findings)
       subjects.push_back(each.subject);
     return subjects;
+  }
+
+  std::vector<std::string> own_findings() {
+    std::vector<std::string> subjects;
+    for (const auto& each : describe().findings) subjects.push_back(each.rule + ":" + each.subject);
+    return subjects;
+  }
+
+  /// A socket that listens at all addresses, in a network of the test's own.
+  static process::UniqueFd listen_at(std::uint16_t port) {
+    process::UniqueFd server(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const sockaddr_in address{AF_INET, htons(port), {INADDR_ANY}, {}};
+    EXPECT_EQ(bind(server.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
+    EXPECT_EQ(listen(server.get(), 1), 0);
+    return server;
   }
 
   /// The profile of a guest with these devices. /etc must be in memory.
@@ -134,6 +151,94 @@ TEST_F(ObservedNode, GuessesTheDataOnlyOfAServiceThatWasNeverWatched) {
   EXPECT_THAT(describe().findings, testing::IsEmpty());
 }
 
+TEST_F(ObservedNode, TakesNeitherSessionsNorAChrootForData) {
+  for (const char* path : {"/etc", "/var"}) ASSERT_EQ(mount_memory(path), 0);
+  for (const char* path : {"/var/lib/web/sessions/1", "/var/lib/web/etc/services", "/etc/services",
+                           "/var/lib/web/etc/own"})
+    write(path, "1");
+  fs::permissions("/var/lib/web/sessions", fs::perms::sticky_bit | fs::perms::all);
+  for (const char* path :
+       {"/var/lib/web/sessions/1", "/var/lib/web/etc/services", "/var/lib/web/etc/own"})
+    memory.usage.note(path, Access::kWrite, "m");
+  describe();
+  EXPECT_THAT(memory.usage.written, testing::ElementsAre(testing::Key("/var/lib/web/etc/own")));
+}
+
+TEST_F(ObservedNode, RemembersAClosedFileThatIsNamedAfterTheHost) {
+  ASSERT_EQ(unshare(CLONE_NEWUTS), 0);
+  ASSERT_EQ(sethostname("left", 4), 0);
+  services[0].members.push_back({"d", Member::Kind::kMount, "/opt/mirror"});
+  write("/opt/mirror/left-bin.1", "1");
+  memory.usage.note("/opt/mirror/left-bin.1", Access::kWrite, "m");
+  for (int round = 0; round < 2; ++round)
+    EXPECT_THAT(own_findings(), testing::ElementsAre("data-outside:/opt/mirror/left-bin.1"));
+}
+
+TEST_F(ObservedNode, FindsAServerThatWorksInTheMount_ButNoShell) {
+  ASSERT_EQ(unshare(CLONE_NEWNET), 0);
+  services[0].members.push_back({"d", Member::Kind::kMount, "/opt/mirror"});
+  const fs::path before = fs::current_path();
+  fs::create_directory("/opt/mirror");
+  fs::current_path("/opt/mirror");
+  EXPECT_THAT(own_findings(), testing::IsEmpty());
+  const process::UniqueFd server = listen_at(5433);
+  EXPECT_THAT(own_findings(), testing::ElementsAre(testing::StartsWith("foreign-process:")));
+  fs::current_path(before);
+}
+
+TEST_F(ObservedNode, RequiresTheServerOfACheckedPort_IfItIsNoMember) {
+  ASSERT_EQ(unshare(CLONE_NEWNET), 0);
+  services[0].members = {{"d", Member::Kind::kMount, "/opt/mirror"},
+                         {"ip", Member::Kind::kAddress, "192.0.2.9"}};
+  process::UniqueFd server = listen_at(8080);
+  EXPECT_THAT(describe().needs.gap, testing::HasSubstr("no --check"));
+  services[0].members.push_back({"check", Member::Kind::kCheck, "192.0.2.9 8080"});
+  const Profile profile = *parse_profile(to_text(describe()));
+  EXPECT_EQ(profile.needs.gap, "");
+  EXPECT_THAT(differences(profile), testing::IsEmpty());
+  server = {};
+  EXPECT_THAT(differences(profile), testing::SizeIs(1));
+}
+
+TEST_F(ObservedNode, DoesNotCompareItsOwnStartConditions) {
+  ASSERT_EQ(mount_memory("/etc"), 0);
+  const std::string folder = "/etc/systemd/system/dump.service.d";
+  const std::string condition = base::cat(folder, "/", model::kConditionDropIn);
+  services[0].members = {{"m", Member::Kind::kUnit, "dump.service"}};
+  const Profile without = describe();
+  write(condition, "[Unit]\n");
+  EXPECT_THAT(differences(without), testing::IsEmpty());
+  const Profile with = describe();
+  fs::remove_all(folder);
+  EXPECT_THAT(differences(with), testing::IsEmpty());
+  write(folder + "/limits.conf", "");
+  EXPECT_THAT(differences(with), testing::ElementsAre(folder));
+}
+
+TEST_F(ObservedNode, FindsTheSourceOfAFolderThatAContainerMounts) {
+  const auto table = read_mounts("/proc/self/mountinfo");
+  const auto opt = std::ranges::find_last(table, "/opt", &mounts::Mount::target);
+  ASSERT_FALSE(opt.empty());
+  mounts::Mount bound = opt.front();
+  bound.root = "/app/rows";
+  bound.target = "/rows";
+  EXPECT_EQ(Disk({}).source_of(bound), "/opt/app/rows");
+}
+
+TEST_F(ObservedNode, HearsWrites_WhileTheReadsPause) {
+  ASSERT_EQ(mount_memory("/opt/disk"), 0);
+  write("/opt/disk/in", "1");
+  auto events = OpenEvents::open();
+  if (!events || !events->mark({{"/opt/disk"}})) GTEST_SKIP() << "it needs fanotify and Linux 5.13";
+  events->unmark_reads({{"/opt/disk"}});
+  const std::ofstream still_open("/opt/disk/new");
+  write("/opt/disk/out", read_text("/opt/disk/in"));
+  Usage usage;
+  events->read([](pid_t pid) { return pid == getpid(); },
+               [&](const std::string& path, Access access) { usage.note(path, access, "m"); });
+  EXPECT_EQ(usage, (Usage{.written = {{"/opt/disk/new", "m"}, {"/opt/disk/out", "m"}}}));
+}
+
 TEST_F(ObservedNode, ReportsEachKindOfLocalDiskOfAGuest) {
   ASSERT_EQ(mount_memory("/etc"), 0);
   const Profile profile = describe_guest(
@@ -196,7 +301,7 @@ TEST_F(ObservedNode, ComparesAWholeApplication_WithoutItsLogsAndData) {
   write("/opt/app/main.py", "");
   memory.usage.note("/opt/app/main.py", Access::kRead, "m");
   memory.usage.note("/opt/app/state", Access::kWrite, "m");
-  const Profile profile = describe();
+  const Profile profile = describe(Caller::kCommand);
   for (const std::string& path : others) write(path, "2");
   EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/app/unused.py"));
 }
@@ -219,7 +324,7 @@ TEST_F(ObservedNode, ComparesAWholeSite_ButNotItsNeighbours) {
   }
   write("/etc/web.conf", settings);
   services[0].members = {{"m", Member::Kind::kAgent, "/bin/true", {"/etc/web.conf"}}};
-  const Profile profile = describe();
+  const Profile profile = describe(Caller::kCommand);
   for (const std::string& path : unused) fs::remove(path);
   unused.resize(sites.size());
   EXPECT_EQ(differences(profile), unused);
@@ -233,7 +338,7 @@ TEST_F(ObservedNode, PrefersTheFilesNearThoseInUse_IfAnApplicationHasTooMany) {
   write("/opt/app/2/main.js", "");
   write("/opt/app/2/views/invoice", "1");
   memory.usage.note("/opt/app/2/main.js", Access::kRead, "m");
-  const Profile profile = describe();
+  const Profile profile = describe(Caller::kCommand);
   write("/opt/app/2/views/invoice", "2");
   EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/app/2/views/invoice"));
 }

@@ -30,6 +30,21 @@ TEST(ReadinessReport, SurvivesTheAttribute_WithAnyBytes) {
   EXPECT_EQ(model::parse_readiness_value("readiness,2 service,web,a"), model::ReadinessReport());
 }
 
+TEST(ObservedService, KnowsThePortOfItsCheck_AndWhetherItIsStateless) {
+  const auto configuration = xml::Document::parse(R"(<configuration><resources><group id="web">
+    <primitive id="check" class="ocf" provider="systole" type="url">
+      <instance_attributes id="i"><nvpair id="u" name="url" value="https://shop.example/"/>
+        <nvpair id="a" name="address" value="192.0.2.9"/></instance_attributes>
+      <meta_attributes id="m"><nvpair id="s" name="stateless" value="true"/></meta_attributes>
+    </primitive></group><primitive id="db" class="systemd" type="db"/></resources></configuration>)");
+  const std::vector<Service> services = read_services(configuration->root());
+  ASSERT_EQ(services.size(), 2U);
+  EXPECT_THAT(services[0].names_of(Member::Kind::kCheck), testing::ElementsAre("192.0.2.9 443"));
+  EXPECT_TRUE(services[0].is_stateless);
+  EXPECT_FALSE(services[1].is_stateless);
+  EXPECT_EQ(parse_request(to_text(Request{services[0]}))->service, services[0]);
+}
+
 TEST(ReportFilter, SaysUnknown_UntilAFindingHasLasted) {
   ReportFilter filter;
   EXPECT_EQ(filter.apply(report_on({"/a"}), "", 0s), unconfirmed());

@@ -1,5 +1,8 @@
 // The observer of a fake machine. It runs the real comparison. Every service uses /etc/nginx,
-// /etc/hosts, and the paths in the entry "used paths" of Host::memory.
+// /etc/hosts, and the paths in the entry "used paths" of Host::memory. It keeps data in the folder
+// that the entry "state folder" names.
+
+#include <algorithm>
 
 #include "crmd/survey/core/accounts.h"
 #include "crmd/survey/core/comparison.h"
@@ -63,8 +66,13 @@ machines::JobResult fake_observer(const Process& process) {
   if (!profile) return exited(65);
   const observer::Inventory own = inventory_of(process.host, process.world.hosts.at(profile->node));
   std::map<std::string, observer::UnixTime> since;
-  const auto findings = observer::compare(
-      {request->service, *profile, own, request->node, request->node}, "", 0, since);
+  auto findings = observer::compare({request->service, *profile, own, request->node, request->node},
+                                    "", 0, since);
+  const std::string state = process.host.recall("state folder");
+  if (profile->node == request->node && !state.empty() &&
+      !std::ranges::contains(request->cluster.mounts, state))
+    findings = observer::judge_serving_node(
+        request->service, *profile, {{observer::LocalData::Kind::kLikelyDirectory, state}}, {});
   return printed(
       model::readiness_value({.services = {{profile->service, profile->node, true, findings}}}));
 }

@@ -91,6 +91,19 @@ TEST_F(ServiceCommands, AddPutsSeveralDirectoriesOnOneMirror) {
   }
 }
 
+TEST_F(ServiceCommands, AddMirrorsTheUnitsOwnFolder_UnlessThatIsDeclined) {
+  host("node1").put("/var/lib/shop/orders", "the orders");
+  host("node1").memory["state folder"] = "/var/lib/shop";
+  const Outcome declined = run(cat(kAddMirror, " --no-own-folders --dry-run"));
+  EXPECT_TRUE(declined.says("seems to keep data in /var/lib/shop")) << declined.out;
+  EXPECT_FALSE(declined.says("also takes"));
+  const Outcome added = given(cat(kAddMirror, kConsent));
+  EXPECT_TRUE(added.says("The mirror also takes /var/lib/shop")) << added.out;
+  EXPECT_FALSE(added.says("seems to keep"));
+  EXPECT_EQ(host("node2").recall("data"), "the user's data+the orders");
+  EXPECT_EQ(given(cat(kAddMirror, kConsent)).changes, Words());
+}
+
 TEST_F(ServiceCommands, AddRefusesAKeywordOfDrbdAsTheNameOfAMirror) {
   const Outcome refused =
       run(cat("service add net --mirror /dev/sdb,/srv/data --unit nginx", kConsent));

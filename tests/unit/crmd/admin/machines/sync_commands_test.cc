@@ -106,6 +106,16 @@ TEST_F(SyncCommands, Service_HasNoSourceWhileStopped) {
   EXPECT_EQ(outcome.changes, Words());
 }
 
+TEST_F(SyncCommands, Path_CopiesTheSettingsOfSshd_ButNoHostKey) {
+  standby().put("/etc/ssh/sshd_config", "edited");
+  standby().put("/etc/ssh/ssh_host_rsa_key", "secret");
+  given("sync /etc/ssh/sshd_config --yes");
+  EXPECT_EQ(serving().text("/etc/ssh/sshd_config"), "edited");
+  for (const char* path : {"/etc/ssh", "/etc/ssh/ssh_host_rsa_key"})
+    EXPECT_TRUE(run(base::cat("sync ", path, " --yes")).says("host keys")) << path;
+  EXPECT_FALSE(serving().files.contains("/etc/ssh/ssh_host_rsa_key"));
+}
+
 TEST_F(SyncCommands, Path_ReloadsChangedUnits) {
   const std::string drop_in = "/etc/systemd/system/shop.service.d/limits.conf";
   host("node1").put(drop_in, "");
