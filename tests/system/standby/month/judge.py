@@ -23,6 +23,8 @@ NOTICE_SECONDS = 20
 # The status has so long to drop a problem after its repair.
 CLEAR_SECONDS = 90
 ANSWER_SECONDS = 20
+# A service that is down causes these. They must end by themselves once it works again.
+RULES_OF_AN_OUTAGE = ("", "job-failed")
 # After a due time, the jobs get the first time to start, and the second to end.
 START_SECONDS, END_SECONDS = 8, 40
 
@@ -114,14 +116,14 @@ class Judge:  # pylint: disable=too-many-instance-attributes  # It remembers the
             if is_quiet and was_quiet and now - began >= NOTICE_SECONDS:
                 break
             was_quiet = is_quiet
-            if watch.step.interrupts and now - began < self.patience / 2:
-                continue
+            if watch.step.interrupts and now - began < self.patience:
+                problems = [each for each in problems if each.rule not in RULES_OF_AN_OUTAGE]
             known = len(watch.seen)
             for problem in problems:
                 watch.note(problem)
             if any(self.repair(each, watch.outcome) for each in problems) or len(watch.seen) > known:
                 changed = time.monotonic()
-            elif now - changed > (CLEAR_SECONDS if problems else self.patience):
+            elif now - changed > (CLEAR_SECONDS if problems else self.patience + POLL_SECONDS):
                 watch.outcome.faults += [f"no repair ended {each}" for each in problems] or [f"not ready: {reasons}"]
                 self.leftovers |= set(map(identity, problems))
                 self.office.run(self.office.serving, "systole files; systole check", check=False)
