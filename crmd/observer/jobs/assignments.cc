@@ -39,7 +39,8 @@ std::vector<std::string> needed_members(const Service& service) {
   const auto first_program = std::ranges::find_if(service.members, &Member::is_program);
   for (auto each = service.members.begin(); each != service.members.end(); ++each) {
     if (each == service.members.begin() || each == first_program ||
-        (each->kind != Member::Kind::kOther && each->kind != Member::Kind::kAgent))
+        (each->kind != Member::Kind::kOther && each->kind != Member::Kind::kCheck &&
+         each->kind != Member::Kind::kAgent))
       ids.push_back(each->id);
   }
   return ids;
