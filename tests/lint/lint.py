@@ -70,7 +70,7 @@ LAYERS = {
     "crmd/admin/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "crmd/health", "crmd/what_if", "agents/tester"],
     "crmd/recorder": ["lib", "policy"],
     "crmd/survey/core": ["lib/base", "lib/model"],
-    "crmd/survey": ["lib", "agents/native/mirror/control"],
+    "crmd/survey": ["lib", "agents/native/mirror/control", "agents/native/health/target.h"],
     "crmd/observer/core": ["lib/base", "lib/model", "crmd/survey/core"],
     "crmd/observer/follow/core": ["lib/base", "lib/model", "crmd/survey/core"],
     "crmd/observer/jobs/core": ["lib/base", "lib/model", "crmd/survey/core"],
