@@ -18,6 +18,7 @@ class Assignments {
  public:
   /// An answer that is less than a second old is kept.
   base::Result<void> update(std::uint32_t own_node);
+  void expire() { valid_until_ = {}; }
   void read_configuration(xml::Element configuration);
   void read_state(xml::Element node_state, bool has_quorum);
 

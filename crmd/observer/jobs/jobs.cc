@@ -60,13 +60,13 @@ std::string content_of_job(const std::string& job) {
 }
 
 /// An editor or a configuration manager may have removed the gate, or added a shell after it.
-base::Result<void> restore_gate(const std::string& job) {
+base::Result<void> restore_gate(const std::string& job, const std::function<bool()>& is_wanted) {
   const std::string path = file_of_job(job);
   struct stat status {};
   if (lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return {};
   const std::string content = content_of_job(job);
   const auto gated = with_gate(job, content);
-  if (!gated || *gated == content || content.empty()) return {};
+  if (!gated || *gated == content || content.empty() || !is_wanted()) return {};
   base::log(base::LogLevel::kNotice, "Restoring the gate of the job ", job);
   auto written = process::replace_file(path, *gated, {.mode = status.st_mode & 0777, .sync = true});
   if (written && lchown(path.c_str(), status.st_uid, status.st_gid) != 0)
@@ -208,14 +208,19 @@ void Jobs::Keeper::tick() {
 void Jobs::Keeper::keep_gates() {
   if (!update()) return;
   bool needs_reload = false;
-  for (const auto& [job, service] : assignments_.jobs()) {
+  for (const auto& [job, service] : auto(assignments_.jobs())) {
+    // A command removes a gate just after its commit, so only a later look at the CIB counts.
+    const auto is_wanted = [&] {
+      assignments_.expire();
+      return update() && assignments_.jobs().contains(job);
+    };
     base::Result<void> done;
     if (form_of_job(job) != JobForm::kTimer) {
-      done = restore_gate(job);
+      done = restore_gate(job, is_wanted);
     } else if (const std::string unit = survey_.unit_of_timer(job);
                !unit.empty() && !assignments_.is_member(unit)) {
       const std::string& path = drop_ins_[job] = gate_drop_in_path(unit);
-      if (process::read_file(path).value_or("") == gate_drop_in(job)) continue;
+      if (process::read_file(path).value_or("") == gate_drop_in(job) || !is_wanted()) continue;
       const std::string folder(folder_of(path));
       if (mkdir(folder.c_str(), 0755) == 0) chmod(folder.c_str(), 0755);
       done = process::replace_file(path, gate_drop_in(job), {.mode = 0644, .sync = true});

@@ -1,6 +1,5 @@
 """The cron jobs and timers of a service run on its node only, and once for each due time."""
 
-import json
 import time
 
 from tests.harness import rack
@@ -60,17 +59,19 @@ def before_due_time(site: rack.Rack, second: int) -> None:
 def expect_runs(site: rack.Rack, *nodes: str) -> None:
     """Each of the minutely jobs has run there, until shortly before the next due time."""
     sleep_until(48)
-    scenarios.expect({name: take_runs(site, name) for name in MINUTELY}, {name: list(nodes) for name in MINUTELY}, "the runs")
+    runs = {name: take_runs(site, name) for name in MINUTELY}
+    scenarios.expect(runs, {name: list(nodes) for name in MINUTELY}, "the runs")
 
 
 def job_problems(node: machines.Machine) -> dict[str, str]:
     """The repair of each, by RULE:JOB."""
-    return {f"{each['rule']}:{each['subject']}": each["command"] for each in node.status()["problems"] if each["kind"] == "job_problem"}
+    return {f"{each['rule']}:{each['subject']}": each["command"]
+            for each in node.status()["problems"] if each["kind"] == "job_problem"}
 
 
 def await_problems(node: machines.Machine, *expected: str) -> dict[str, str]:
     """Waits until the status has just these."""
-    machines.wait_until(lambda: set(job_problems(node)) == set(expected), 200, lambda: f"{expected} in {json.dumps(job_problems(node))}")
+    machines.wait_until(lambda: set(job_problems(node)) == set(expected), 200, lambda: f"{expected} in {job_problems(node)}")
     print(node.ask("systole status"))
     return job_problems(node)
 
@@ -125,7 +126,8 @@ def power_cut(site: rack.Rack) -> None:
     expect_runs(site, "node2")
     site.boot(site.nodes[0])
     site.plug_in(site.nodes[0])
-    machines.wait_until(lambda: [each["state"] for each in site.nodes[1].status()["nodes"]] == ["online"] * 2, 120, "node1 is back")
+    machines.wait_until(lambda: [each["state"] for each in site.nodes[1].status()["nodes"]] == ["online"] * 2,
+                        120, "node1 is back")
 
 
 def edits(site: rack.Rack) -> None:
@@ -137,7 +139,7 @@ def edits(site: rack.Rack) -> None:
     sleep_until(30)
     for node in site.nodes:
         node.run("runuser -u www-data -- env EDITOR=/tmp/editor crontab -e")
-    first.put("/etc/cron.daily/stats", "#!/usr/bin/env python3\nimport os\nos.system('record daily')\n")
+    first.put("/etc/cron.daily/stats", "#!/usr/bin/env python3\nimport os\nos.system('/usr/local/bin/record daily')\n")
     first.run(f"chmod +x /etc/cron.daily/stats && systole service change web --job /etc/cron.daily/stats {FORCED}")
     for node in (second, first, second):
         node.run("run-parts --regex '^stats$' /etc/cron.daily")
@@ -161,14 +163,16 @@ def findings(site: rack.Rack) -> None:
     second.run("crm_attribute --name check-ignore --update job-unassigned:/etc/cron.d/own")
     await_problems(second)
     scenarios.expect(second.output("cat /etc/cron.d/late"), first.output("cat /etc/cron.d/late"), "the copy")
-    second.expect_exit("runuser -u nobody -- env SYSTOLE_JOB_1=/etc/cron.d/late SYSTOLE_JOB_BY_HAND=1 /usr/lib/systole/systole-job -c true", 1)
+    second.expect_exit("runuser -u nobody -- env SYSTOLE_JOB_1=/etc/cron.d/late SYSTOLE_JOB_BY_HAND=1 "
+                       "/usr/lib/systole/systole-job -c true", 1)
 
 
 def way_back(site: rack.Rack) -> None:
     """One node keeps the jobs, as they were written."""
     first, second = site.nodes
     first.expect_exit("systole service change web --remove /etc/cron.d/late --yes", 0)
-    scenarios.expect([node.ask("cat /etc/cron.d/late 2>/dev/null") for node in site.nodes], ["", "0 3 1 1 * root echo late\n"], "the file")
+    scenarios.expect([node.ask("cat /etc/cron.d/late 2>/dev/null") for node in site.nodes],
+                     ["", "0 3 1 1 * root echo late\n"], "the file")
     first.expect_exit(f"systole service remove web --keep-on node2 {FORCED}", 0)
     assert not second.succeeds("grep -r systole-job /etc/cron.d /etc/cron.daily /var/spool/cron /etc/systemd/system")
     before_due_time(site, 55)
