@@ -26,7 +26,8 @@ base::Result<void> GateServer::listen() {
   listener_ = process::UniqueFd(socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   std::string_view(kGateSocket).copy(address.sun_path, sizeof address.sun_path - 1);
-  if (bind(listener_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+  if (!listener_ ||
+      bind(listener_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       chmod(kGateFolder, 0755) != 0 || chmod(kGateSocket, 0666) != 0 ||
       ::listen(listener_.get(), SOMAXCONN) != 0)
     return process::system_error(base::cat("listen at ", kGateSocket), errno);

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <pwd.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -55,13 +56,13 @@ void add_called_scripts(JobFacts& job) {
 }  // namespace
 
 Unit JobSurvey::show(const std::string& unit) {
-  return Unit(queries_
-                  .ask({{"systemctl", "show", "--property",
-                         "Id,Triggers,PartOf,BindsTo,Transient,FragmentPath,DropInPaths,User,"
-                         "ExecStart,WorkingDirectory,Requires,After,ControlGroup",
-                         "--", unit},
-                        kJobAnswerLifetime})
-                  .value_or(""));
+  constexpr const char* kProperties =
+      "Id,Triggers,PartOf,BindsTo,Transient,FragmentPath,User,ExecStart,WorkingDirectory,"
+      "Requires,After,ControlGroup";
+  return Unit(
+      queries_
+          .ask({{"systemctl", "show", "--property", kProperties, "--", unit}, kJobAnswerLifetime})
+          .value_or(""));
 }
 
 std::string JobSurvey::ask_packages(std::vector<std::string> argv) {

@@ -133,8 +133,8 @@ class Jobs::Keeper {
   GateServer server_;
   std::unique_ptr<cluster::Group> group_;
   std::uint32_t own_node_ = 0;
-  std::optional<Agreement> agreement_;  ///< from the first view on
-  std::string stored_;                  ///< the text of kLedgerFile
+  std::unique_ptr<Agreement> agreement_;  ///< from the first view on
+  std::string stored_;                    ///< the text of kLedgerFile
   Assignments assignments_;
   JobSurvey survey_;
   /// The units whose late start has been claimed. Their tickets count down, unlike the server's.
@@ -162,7 +162,7 @@ void Jobs::Keeper::join() {
 void Jobs::Keeper::on_view(const cluster::View& view) {
   if (!agreement_) {
     stored_ = process::read_file(kLedgerFile).value_or("");
-    agreement_.emplace(own_node_, stored_);
+    agreement_ = std::make_unique<Agreement>(own_node_, stored_);
   }
   std::set<std::uint32_t> members;
   std::set<std::uint32_t> lost;
