@@ -1,7 +1,7 @@
 # The survey: what a node has, and what a service uses.
 systole_core_library(crmd_survey_core
   SOURCES core/account_comparison.cc core/accounts.cc core/comparison.cc core/foreign_programs.cc core/host_named_data.cc
-          core/memory.cc core/paths.cc core/profile.cc core/serving_node.cc core/unit.cc
+          core/hosts_file.cc core/memory.cc core/paths.cc core/profile.cc core/serving_node.cc core/unit.cc
   DEPS lib_base lib_model
 )
 

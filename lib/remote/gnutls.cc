@@ -39,6 +39,10 @@ base::Result<GnuTls> load() {
   GnuTls out;
   const bool complete =
       Functions(library)
+          .find("gnutls_aead_cipher_decrypt", out.aead_cipher_decrypt)
+          .find("gnutls_aead_cipher_deinit", out.aead_cipher_deinit)
+          .find("gnutls_aead_cipher_encrypt", out.aead_cipher_encrypt)
+          .find("gnutls_aead_cipher_init", out.aead_cipher_init)
           .find("gnutls_alert_get", out.alert_get)
           .find("gnutls_alert_get_name", out.alert_get_name)
           .find("gnutls_anon_allocate_client_credentials", out.anon_allocate_client_credentials)
@@ -53,6 +57,7 @@ base::Result<GnuTls> load() {
           .find("gnutls_error_is_fatal", out.error_is_fatal)
           .find("gnutls_handshake", out.handshake)
           .find("gnutls_handshake_set_timeout", out.handshake_set_timeout)
+          .find("gnutls_hash_fast", out.hash_fast)
           .find("gnutls_hex_encode", out.hex_encode)
           .find("gnutls_hmac_fast", out.hmac_fast)
           .find("gnutls_init", out.init)

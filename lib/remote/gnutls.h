@@ -11,6 +11,10 @@ namespace systole::remote {
 /// tool can reach a cluster from another machine and hardly any run of one does, but GnuTLS and the
 /// libraries that it needs take longer to load than all the rest of a program.
 struct GnuTls {
+  decltype(&gnutls_aead_cipher_decrypt) aead_cipher_decrypt = nullptr;
+  decltype(&gnutls_aead_cipher_deinit) aead_cipher_deinit = nullptr;
+  decltype(&gnutls_aead_cipher_encrypt) aead_cipher_encrypt = nullptr;
+  decltype(&gnutls_aead_cipher_init) aead_cipher_init = nullptr;
   decltype(&gnutls_alert_get) alert_get = nullptr;
   decltype(&gnutls_alert_get_name) alert_get_name = nullptr;
   decltype(&gnutls_anon_allocate_client_credentials) anon_allocate_client_credentials = nullptr;
@@ -25,6 +29,7 @@ struct GnuTls {
   decltype(&gnutls_error_is_fatal) error_is_fatal = nullptr;
   decltype(&gnutls_handshake) handshake = nullptr;
   decltype(&gnutls_handshake_set_timeout) handshake_set_timeout = nullptr;
+  decltype(&gnutls_hash_fast) hash_fast = nullptr;
   decltype(&gnutls_hex_encode) hex_encode = nullptr;
   decltype(&gnutls_hmac_fast) hmac_fast = nullptr;
   decltype(&gnutls_init) init = nullptr;

@@ -138,6 +138,14 @@ std::vector<std::string> Disk::own_mounts() const {
   return targets;
 }
 
+std::set<std::string> Disk::foreign_mounts() const {
+  std::set<std::string> targets(cluster_mounts_.begin(), cluster_mounts_.end());
+  for (const auto& [target, place] : places_) {
+    if (place != Place::kOwn) targets.insert(target);
+  }
+  return targets;
+}
+
 bool Disk::is_root_lent() const {
   const auto root = std::ranges::find(table_, "/", &mounts::Mount::target);
   return root != table_.end() && std::ranges::any_of(table_, [&](const mounts::Mount& each) {

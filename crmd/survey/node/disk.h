@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,8 @@ class Disk {
 
   /// The mount points of the node's own file systems.
   std::vector<std::string> own_mounts() const;
+  /// The other mount points, and those of the cluster even if nothing is mounted there.
+  std::set<std::string> foreign_mounts() const;
   /// Whether the cluster mounts a part of the root file system a second time.
   bool is_root_lent() const;
 

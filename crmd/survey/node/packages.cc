@@ -33,6 +33,7 @@ void Packages::refresh() {
   if (stamp == stamp_ && owners_.size() < 10 * kMostFiles) return;
   *this = Packages(state_);
   stamp_ = stamp;
+  last_change_ = status.st_mtime;
   read_status();
   read_ucf();
   // The packages' scripts generate these.
@@ -83,6 +84,12 @@ void Packages::read_ucf() {
   for_each_line(state_ + "/ucf/hashfile", [&](const std::string&, const auto& words) {
     if (words.size() == 2) shipped_md5_.emplace(words[1], words[0]);
   });
+}
+
+std::map<std::string, std::string> Packages::versions() const {
+  std::map<std::string, std::string> all;
+  for (const auto& [name, entry] : installed_) all.emplace(name, entry.package.version);
+  return all;
 }
 
 std::optional<Package> Packages::find(const std::string& name) const {

@@ -21,6 +21,10 @@ class Packages {
   /// Reads the databases again if they have changed.
   void refresh();
 
+  /// Of all installed packages, by name.
+  std::map<std::string, std::string> versions() const;
+  /// When dpkg has last written its database.
+  UnixTime last_change() const { return last_change_; }
   /// Nothing unless it is installed.
   std::optional<Package> find(const std::string& name) const;
   /// Finds the packages of these paths in one pass, for the next two functions.
@@ -44,6 +48,7 @@ class Packages {
 
   std::string state_;
   std::string stamp_;  ///< of the status file that was read
+  UnixTime last_change_ = 0;
   std::map<std::string, Entry> installed_;
   std::map<std::string, std::string> shipped_md5_;          ///< by path
   std::map<std::string, std::string, std::less<>> owners_;  ///< by path; empty for none

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <map>
 
-#include "crmd/admin/cli/sync/hosts_file.h"
 #include "crmd/admin/cli/sync/options.h"
 #include "crmd/admin/machines/witness_files.h"
 #include "crmd/admin/services/candidates.h"
 #include "crmd/admin/services/comparison.h"
 #include "crmd/admin/services/guest_definition.h"
+#include "crmd/survey/core/hosts_file.h"
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/request.h"
 #include "lib/base/strings.h"
@@ -139,7 +139,7 @@ class ServiceSync {
     }
     std::set<std::string> names;
     for (const std::string& name : differing) {
-      const bool is_extra = with_host_entries("", wanted->value_or(""), {name}).empty();
+      const bool is_extra = observer::with_host_entries("", wanted->value_or(""), {name}).empty();
       const char* fate = call_.has(kDelete) ? "will be removed." : "stays; see --delete.";
       runner_.say(cat(node.name(), ": the entry for ", name, " in ", path,
                       is_extra ? cat(" exists only there, and ", fate) : " differs."));
@@ -148,7 +148,7 @@ class ServiceSync {
     if (names.empty()) return {};
     further_steps_.push_back(machines::write_step(
         cat("Editing ", path, " on ", node.name(), "."), node, listed->front(),
-        with_host_entries(present->value_or(""), wanted->value_or(""), names)));
+        observer::with_host_entries(present->value_or(""), wanted->value_or(""), names)));
     return {};
   }
 

@@ -1,5 +1,5 @@
 #include "crmd/admin/change/editing.h"
-#include "crmd/admin/cli/sync/hosts_file.h"
+#include "crmd/survey/core/hosts_file.h"
 #include "lib/base/strings.h"
 #include "tests/unit/crmd/admin/machines/fault_fixture.h"
 
@@ -144,7 +144,7 @@ TEST_F(SyncCommands, AccountDatabases_NeedForce) {
 }
 
 TEST(HostsFile, ChangesOnlyTheChosenNames) {
-  EXPECT_EQ(sync_command::with_host_entries(
+  EXPECT_EQ(observer::with_host_entries(
                 "# db\r\n\n 192.0.2.1  DB mail# old\n192.0.2.2 db\r\n192.0.2.3  db2",
                 "#192.0.2.7 db\n192.0.2.9\tdb.example db other\r\n2001:db8::9 Db #x",
                 {"db", "db.example"}),

@@ -1,11 +1,11 @@
-#include "crmd/admin/cli/sync/hosts_file.h"
+#include "crmd/survey/core/hosts_file.h"
 
 #include <algorithm>
 #include <vector>
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::sync_command {
+namespace systole::observer {
 namespace {
 
 struct HostsLine {
@@ -55,4 +55,4 @@ std::string with_host_entries(std::string_view own, std::string_view source,
   return result;
 }
 
-}  // namespace systole::crmd::sync_command
+}  // namespace systole::observer
