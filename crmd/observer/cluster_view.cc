@@ -59,15 +59,23 @@ base::Result<void> ClusterView::update() {
     active_.emplace(id);
   last_calls_ = list_last_calls(state->root());
 
-  const auto head = (*cib)->call({.options = cib::CallOption::kNoChildren});
+  if (auto read = read_configuration(**cib); !read) return read;
+  condition_ = configured_;
+  add_present_condition(state->root(), services_, active_, std::time(nullptr), condition_);
+  return {};
+}
+
+base::Result<void> ClusterView::read_configuration(client::CibClient& cib) {
+  const auto head = cib.call({.options = cib::CallOption::kNoChildren});
   if (!head) return head.error();
   std::string version;
   for (const std::string_view name : {"admin_epoch", "epoch", "cib-last-written"})
     version += head->data ? base::cat(head->data->root().attribute_or(name, ""), " ") : "";
   if (!version.empty() && version == version_) return {};
-  const auto configuration = (*cib)->query("configuration");
+  const auto configuration = cib.query("configuration");
   if (!configuration) return configuration.error();
   version_ = version;
+  configured_ = read_configured_condition(configuration->root(), node_.name);
   facts_ = read_cluster_facts(configuration->root());
   services_ = read_services(configuration->root());
   std::erase_if(services_, [](const Service& each) { return each.is_cloned; });

@@ -5,8 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "crmd/observer/node_condition.h"
 #include "crmd/survey/node/survey.h"
 #include "lib/base/result.h"
+
+namespace systole::client {
+class CibClient;
+}
 
 namespace systole::observer {
 
@@ -26,16 +31,21 @@ class ClusterView {
   /// Those that have a standby.
   const std::vector<Service>& services() const { return services_; }
   const ClusterFacts& facts() const { return facts_; }
+  const NodeCondition& condition() const { return condition_; }
   /// Whether it has started on this node. Members at its end may be stopped.
   bool runs_here(const Service& service) const;
   /// Changes when a resource has started or stopped on this node.
   const std::string& last_calls() const { return last_calls_; }
 
  private:
+  base::Result<void> read_configuration(client::CibClient& cib);
+
   OwnNode node_;
   std::vector<Service> services_;
   ClusterFacts facts_;
   std::set<std::string> active_;  ///< the resources on this node
+  NodeCondition configured_;
+  NodeCondition condition_;
   std::string last_calls_;
   std::string version_;  ///< of the configuration
 };

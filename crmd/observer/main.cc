@@ -91,6 +91,10 @@ int run(const std::vector<std::string>& words) {
     return done ? 0 : 1;
   }
   if (words[0] == "owners") return print_owners({words.begin() + 1, words.end()});
+  if (words[0] == "files") {
+    const std::string request = process::read_all(STDIN_FILENO, "the request").value_or("");
+    return process::write_all(STDOUT_FILENO, follow::ask_follower(request)) ? 0 : 1;
+  }
   if (words[0] == "refresh") {
     const process::UniqueFd pipe(open(wake_path().c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
     return !pipe || process::write_all(pipe.get(), "\n") ? 0 : 1;

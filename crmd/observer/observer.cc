@@ -4,7 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <ranges>
 
+#include "crmd/observer/follow/commands.h"
+#include "crmd/observer/follow/core/findings.h"
 #include "crmd/survey/node/host_name.h"
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/launchers.h"
@@ -36,6 +39,7 @@ Observer::Observer(daemon::EventLoop& loop, Multicast multicast)
       filter_(last_report()),
       jobs_(loop) {
   schedule_round(kFirstRoundDelay);
+  commands_.emplace(loop, std::bind_front(&Observer::answer_command, this));
   if (!has_systemd_) return;
   keeper_.emplace(loop);
   auto watch = FileWatch::start();
@@ -65,6 +69,7 @@ void Observer::on_message(const cluster::Member& sender, std::string_view messag
     if (!view_.update()) return;
     Survey survey(caches_, view_.node(), view_.facts(), view_.services());
     report(&survey);
+    publish();
   });
 }
 
@@ -89,7 +94,11 @@ void Observer::run_round() {
   // The report expires if the controller or Corosync stays unavailable.
   if (!view_.update()) return;
   served_.clear();
-  if (!has_systemd_ || view_.node().key.empty() || view_.services().empty()) return report(nullptr);
+  if (!has_systemd_ || view_.node().key.empty() || view_.services().empty()) {
+    follower_.reset();
+    report(nullptr);
+    return publish();
+  }
   caches_.contents.forget_unused();
   // A restart may have replaced the containers and their images.
   if (std::exchange(last_calls_, view_.last_calls()) != view_.last_calls())
@@ -101,6 +110,38 @@ void Observer::run_round() {
   describe_services(survey);
   report(&survey);
   memories_.save();
+  // This updates the view, to which the survey refers.
+  keep_follower();
+  publish();
+}
+
+void Observer::keep_follower() {
+  std::optional<base::Error> failure = follower_ ? follower_->failure() : std::nullopt;
+  if (failure || view_.condition().only_votes) follower_.reset();
+  if (view_.condition().only_votes) return;
+  if (!follower_) {
+    auto started = follow::Follower::start(
+        {loop_, view_, caches_.packages,
+         [this] { return watch_ ? watch_->take_writes() : std::set<std::string>(); },
+         [this] { publish(); }});
+    if (started) follower_ = *std::move(started);
+    if (!started) failure = started.error();
+  }
+  const std::string error = failure ? failure->message : "";
+  if (std::exchange(follower_error_, error) != error && failure)
+    base::log(base::LogLevel::kWarning, "Cannot compare the files of the nodes: ", error,
+              "; trying again");
+  if (follower_) follower_->note_round(std::exchange(folders_, {}), std::exchange(data_, {}));
+}
+
+std::string Observer::answer_command(std::string_view request) {
+  if (follower_) return follower_->answer(request);
+  if (!follower_error_.empty()) return follow::refusal({base::Errc::kIo, follower_error_});
+  if (found_at_.count() == 0)
+    return follow::refusal({base::Errc::kBusy, "the observer is starting"});
+  return follow::refusal({base::Errc::kUnsupported,
+                          "the nodes compare their files only if the cluster has a service, and "
+                          "they have systemd and a key for Corosync"});
 }
 
 void Observer::watch_owners(Survey& survey) {
@@ -137,6 +178,7 @@ void Observer::save() {
 void Observer::describe_services(Survey& survey) {
   Exchange::Profiles profiles;
   for (const Service& service : view_.services()) {
+    data_.insert_range(std::views::keys(memories_.of(service.name).usage.written));
     if (!view_.runs_here(service)) continue;
     Profile profile =
         describe_service(survey, service, Caller::kDaemon, memories_.of(service.name));
@@ -144,6 +186,8 @@ void Observer::describe_services(Survey& survey) {
       profile.needs.note_gap("fanotify cannot watch all file systems of " + profile.node);
     served_.push_back(own_readiness(profile));
     profile.findings.clear();
+    folders_.merge(profile.folders);
+    data_.merge(profile.open_for_writing);
     profiles[service.name] = to_text(profile);
   }
   for (std::string& message : exchange_.announce(profiles)) {
@@ -169,11 +213,21 @@ void Observer::report(Survey* survey) {
           judge_standby(*survey, service, *profile, memories_.of(service.name)));
   }
   jobs_.add_findings(view_.services(), found);
+  found_ = std::move(found);
+  found_at_ = process::time_since_boot();
+}
+
+void Observer::publish() {
+  model::ReadinessReport found = found_;
+  const std::string error = follower_ ? follower_->failure().value_or({}).message : follower_error_;
+  if (follower_ && error.empty()) follower_->amend(found);
+  if (!error.empty())
+    follow::add_gap(base::cat(view_.node().name, " cannot compare its files: ", error), found);
   const auto now = process::time_since_boot();
   const std::string value =
       model::readiness_value(filter_.apply(std::move(found), view_.facts().accepted, now));
   if (const auto written = process::replace_file(
-          model::kReadinessFile, base::cat(now.count(), " ", value), {.mode = 0644});
+          model::kReadinessFile, base::cat(found_at_.count(), " ", value), {.mode = 0644});
       !written)
     base::log(base::LogLevel::kDebug, written.error().message, ", ignoring");
 }

@@ -10,6 +10,8 @@
 #include "crmd/observer/core/exchange.h"
 #include "crmd/observer/core/report_filter.h"
 #include "crmd/observer/file_watch.h"
+#include "crmd/observer/follow/command_socket.h"
+#include "crmd/observer/follow/follower.h"
 #include "crmd/observer/jobs/jobs.h"
 #include "crmd/observer/unit_keeper.h"
 #include "crmd/survey/node/memory_store.h"
@@ -43,6 +45,10 @@ class Observer {
   void describe_services(Survey& survey);
   /// Without a survey, it reports only on the system disk.
   void report(Survey* survey);
+  /// Writes the last report again, with what the follower knows now.
+  void publish();
+  void keep_follower();
+  std::string answer_command(std::string_view request);
 
   daemon::EventLoop& loop_;
   Multicast multicast_;
@@ -60,6 +66,13 @@ class Observer {
   /// The service and the member of each watched owner.
   std::map<std::string, std::pair<std::string, std::string>> owners_;
   std::vector<model::ServiceReadiness> served_;  ///< the entries of the services that run here
+  std::set<std::string> folders_;                ///< that these services name
+  std::set<std::string> data_;                   ///< the files that the services write
+  model::ReadinessReport found_;                 ///< at the last comparison
+  std::chrono::milliseconds found_at_{};
+  std::unique_ptr<follow::Follower> follower_;  ///< null while there is nothing to compare
+  std::string follower_error_;
+  std::optional<follow::CommandSocket> commands_;
   daemon::Timer round_;
   daemon::Timer comparison_;  ///< after a new profile
 };

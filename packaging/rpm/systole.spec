@@ -248,6 +248,7 @@ fi
 %{_mandir}/man8/pacemakerd.8*
 %{_datadir}/systole/dashboard
 %{_datadir}/systole/prometheus
+%{_datadir}/systole/machine-files
 %{_datadir}/systole/set-id
 %{_datadir}/systole/guest-hook
 %config(noreplace) %{_sysconfdir}/libvirt/hooks/qemu.d/systole

@@ -1,0 +1,149 @@
+#include "crmd/observer/follow/core/tables.h"
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+
+#include "crmd/observer/follow/core/version.h"
+#include "crmd/survey/core/accounts.h"
+#include "crmd/survey/core/hosts_file.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+
+namespace systole::observer::follow {
+namespace {
+
+using base::cat;
+using Fields = std::vector<std::string>;
+using Commands = std::vector<AccountCommand>;
+
+constexpr std::size_t kUserFields = 12;
+constexpr std::size_t kHashField = 5;
+
+Fields fields_of(std::string_view line, std::size_t count) {
+  Fields fields;
+  for (const auto field : std::views::split(line, ':'))
+    fields.emplace_back(std::string_view(field));
+  fields.resize(count);
+  return fields;
+}
+
+/// By name. As for the C library, the first line of a name counts.
+std::map<std::string, Fields> lines_of(std::string_view text) {
+  std::map<std::string, Fields> lines;
+  for (const std::string_view line : base::split(text, "\r\n")) {
+    Fields fields = fields_of(line, 9);
+    if (line.find_first_of("#+-:") != 0 && line.contains(':')) lines.emplace(fields[0], fields);
+  }
+  return lines;
+}
+
+/// The range of ordinary users in Debian's policy, section 9.2.2.
+bool is_person(const std::string& id) {
+  const auto number = base::parse_integer<std::uint32_t>(id).value_or(0);
+  return (number >= 1000 && number < 60000) || (number > 65535 && number < (1U << 31U));
+}
+
+std::string holder_of(const std::map<std::string, std::string>& ids, const std::string& id) {
+  const auto found = std::ranges::find(ids, id, [](const auto& each) { return each.second; });
+  return found == ids.end() ? "" : found->first;
+}
+
+/// Another id needs new owners for the account's files, which takes long and cannot be undone.
+base::Result<void> check_id(const std::map<std::string, std::string>& ids, std::string_view kind,
+                            const std::string& name, const std::string& id) {
+  const auto present = ids.find(name);
+  const std::string holder = holder_of(ids, id);
+  if (present == ids.end() ? holder.empty() : present->second == id) return {};
+  const std::string word = base::shell_quote(name);
+  return {base::Errc::kExists,
+          cat(present == ids.end() ? cat("its id belongs to ", holder, " there")
+                                   : cat("it has the id ", present->second, " there"),
+              "; run: ",
+              present == ids.end() && kind == "user" ? cat("useradd -M -N ", word, " && ") : "",
+              "/usr/share/systole/set-id ", kind, " ", word, " ", base::shell_quote(id))};
+}
+
+base::Result<Commands> plan_user(const Tables& tables, const std::string& name,
+                                 const Fields& wanted) {
+  if (auto fits = check_id(tables.user_ids, "user", name, wanted[0]); !fits) return fits.error();
+  AccountCommand account{{"usermod"}};
+  if (!tables.user_ids.contains(name)) account = {{"useradd", "-M", "-N", "-u", wanted[0]}};
+  account.argv.append_range(
+      Fields{"-g", wanted[1], "-c", wanted[2], "-d", wanted[3], "-s", wanted[4], "--", name});
+  AccountCommand ages{{"chage"}};
+  for (const auto& [option, days] : std::views::zip(std::array{"-d", "-m", "-M", "-W", "-I", "-E"},
+                                                    wanted | std::views::drop(kHashField + 1)))
+    ages.argv.append_range(Fields{option, days.empty() ? "-1" : days});
+  ages.argv.append_range(Fields{"--", name});
+  return Commands{account, {{"chpasswd", "-e"}, cat(name, ":", wanted[kHashField], "\n")}, ages};
+}
+
+}  // namespace
+
+Tables read_tables(const TableTexts& texts, const std::vector<std::string>& own_names) {
+  Tables tables;
+  const auto users = lines_of(texts.passwd);
+  const auto groups = lines_of(texts.group);
+  auto shadow = lines_of(texts.shadow);
+  tables.has_accounts = users.contains("root") && groups.contains("root") && !shadow.empty();
+  for (const auto& [name, line] : groups) {
+    tables.group_ids[name] = line[2];
+    if (is_person(line[2])) tables.entries["group:" + name] = line[2];
+    for (const std::string_view member : base::split(line[3], ", ")) {
+      const auto user = users.find(std::string(member));
+      // A server's account may be a member of a group of people.
+      if (user != users.end() && (is_person(user->second[2]) || is_person(line[2])))
+        tables.entries[cat("member:", name, ":", member)] = "member";
+    }
+  }
+  for (const auto& [name, line] : users) {
+    tables.user_ids[name] = line[2];
+    if (!is_person(line[2])) continue;
+    const std::string group = holder_of(tables.group_ids, line[3]);
+    Fields fields = {line[2], group.empty() ? line[3] : group, line[4], line[5], line[6]};
+    fields.append_range(shadow[name] | std::views::drop(1));
+    fields.resize(kUserFields);
+    tables.entries["user:" + name] = base::join(fields, ":");
+  }
+  const auto hosts =
+      read_hosts(texts.hosts, own_names, [](std::string_view all) { return std::string(all); });
+  tables.has_hosts = !hosts.empty() && hosts.size() < kMostFiles;
+  for (const auto& [name, addresses] : hosts) {
+    if (addresses != kOwnHost) tables.entries["host:" + name] = addresses;
+  }
+  std::erase_if(tables.entries, [](const auto& each) { return !is_valid_key(each.first); });
+  return tables;
+}
+
+std::string without_hash(std::string_view content) {
+  Fields fields = fields_of(content, kUserFields);
+  fields[kHashField] = fields[kHashField].starts_with('$') ? "$" : fields[kHashField].substr(0, 1);
+  return base::join(fields, ":");
+}
+
+base::Result<Commands> plan_account(const Tables& tables, const std::string& key,
+                                    const std::optional<std::string>& content) {
+  const Fields parts = fields_of(key, 3);
+  const std::string& name = parts[1];
+  if (content && content->contains('\n')) return {base::Errc::kProtocol, "the entry is invalid"};
+  if (parts[0] == "member") {
+    if (!tables.group_ids.contains(name) || !tables.user_ids.contains(parts[2]))
+      return {base::Errc::kNotFound, "the node lacks the group or the account"};
+    return Commands{{{"gpasswd", content ? "-a" : "-d", parts[2], name}}};
+  }
+  if (!content) return Commands{{{parts[0] + "del", "--", name}}};
+  if (parts[0] == "user") return plan_user(tables, name, fields_of(*content, kUserFields));
+  if (auto fits = check_id(tables.group_ids, "group", name, *content); !fits) return fits.error();
+  return Commands{{{"groupadd", "-g", *content, "--", name}}};
+}
+
+std::string with_host(std::string_view hosts, const std::string& key, std::string_view content) {
+  const std::string name = key.substr(key.find(':') + 1);
+  std::string lines;
+  for (const std::string_view address : base::split(content, " \n"))
+    lines += cat(address, " ", name, "\n");
+  return with_host_entries(hosts, lines, {name});
+}
+
+}  // namespace systole::observer::follow
