@@ -16,6 +16,7 @@ systole_library(crmd_admin_services
     first_start.cc
     job_copy.cc
     jobs.cc
+    following.cc
     kinds.cc
     large_file.cc
     mirror_directories.cc

@@ -121,6 +121,7 @@ base::Result<void> ServiceChange::add(xml::Element configuration, Difference dif
   if (done) done = plan_jobs(configuration, difference, review_.nodes(), review_.work());
   if (!done) return done;
   first_starts_.add(difference);
+  following_.add(configuration, difference, review_);
   differences_.push_back(std::move(difference));
   return {};
 }
@@ -174,6 +175,7 @@ base::Result<change::Plan> ServiceChange::plan() {
     base::Result<void> written = open ? write_differences(configuration, *open) : open.error();
     if (written && last_edit_) written = last_edit_(configuration);
     if (!written) return written;
+    following_.edit(configuration);
     cover_by_witness(configuration, *open, is_asked_);
     for (const std::string& id : review_.work().paused) change::remove_temporary(configuration, id);
     return first_starts_.steer(configuration, *open);
@@ -182,6 +184,7 @@ base::Result<change::Plan> ServiceChange::plan() {
   base::Result<void> done = made ? review_services(*made) : made.error();
   if (done) done = review_.review(*made);
   if (!done) return done.error();
+  following_.add_steps(*made, review_);
   return made;
 }
 

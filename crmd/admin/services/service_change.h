@@ -4,6 +4,7 @@
 
 #include "crmd/admin/services/edit_review.h"
 #include "crmd/admin/services/first_start.h"
+#include "crmd/admin/services/following.h"
 #include "crmd/admin/services/metadata_cache.h"
 #include "crmd/admin/services/writing.h"
 
@@ -41,6 +42,7 @@ class ServiceChange {
   const facts::Source& source_;
   EditReview review_;
   FirstStarts first_starts_;
+  Following following_;
   MetadataCache metadata_;
   bool is_asked_;  ///< a person confirms the plan
   std::vector<Difference> differences_;

@@ -21,7 +21,7 @@ from tests.system.package import (bad_days, cluster_commands, containers, fence_
                                   footprint, foreign_cluster, founding, guests, habits, leaks, live, manual, pair, playbook,
                                   reconfiguring, refusals, remote, scenarios, service_upgrade, service_values, services,
                                   streaming, units, witness)
-from tests.system.package import conditions, jobs, patient_checks, updates, written_data
+from tests.system.package import conditions, following, jobs, patient_checks, updates, written_data
 
 TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
@@ -36,7 +36,7 @@ TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.s
          "values": service_values.keep_services_as_values, **service_upgrade.TESTS, **refusals.TESTS,
          "manual": manual.with_ipmi, "manual-witness": manual.with_witness,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
-         **leaks.TESTS,
+         **leaks.TESTS, **following.TESTS,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 
 

@@ -1,0 +1,62 @@
+#include "crmd/admin/services/following.h"
+
+#include "crmd/admin/services/comparison.h"
+#include "crmd/survey/request.h"
+#include "lib/base/strings.h"
+#include "lib/model/followed.h"
+#include "lib/model/readiness.h"
+
+namespace systole::crmd::services {
+namespace {
+
+std::optional<std::string_view> follow_setting(xml::Element configuration) {
+  return change::value_of(configuration.first_child("crm_config"), change::kProperties,
+                          model::kFollowProperty);
+}
+
+}  // namespace
+
+void Following::add(xml::Element configuration, const Difference& difference, EditReview& review) {
+  if (model_ || difference.is_removal() || difference.before.form != Service::Form::kAbsent ||
+      !review.nodes().is_local())
+    return;
+  model_ = review.work().first_nodes[difference.after.name];
+  is_first_ = !follow_setting(configuration) && observer::read_services(configuration).empty();
+}
+
+void Following::edit(xml::Element configuration) const {
+  if (is_first_ && !follow_setting(configuration))
+    change::set_property(configuration, model::kFollowProperty, "true");
+}
+
+void Following::add_steps(change::Plan& plan, EditReview& review) const {
+  if (!model_ ||
+      !base::parse_bool(follow_setting(plan.configuration.root()).value_or("")).value_or(false))
+    return;
+  const auto cluster = review.nodes().cluster();
+  const auto model = !cluster          ? cluster.error()
+                     : model_->empty() ? (*cluster)->own_session()
+                                       : (*cluster)->session(*model_);
+  if (!model || (*cluster)->settings().nodes.size() < 2) return;
+  machines::Machine& node = **model;
+  if (is_first_) {
+    plan.warnings.push_back(base::cat(
+        "The other nodes get the files of ", node.name(),
+        " in /etc, /usr/local, /opt, /srv and /var/www, and its accounts of people; they keep what "
+        "is replaced. From then on, changes follow between the nodes. To prevent both, first run: "
+        "systole set cluster ",
+        model::kFollowProperty, "=false"));
+  }
+  const std::string order(is_first_ ? model::kReplacingOrder : "fill");
+  plan.steps[Phase::kAfterCommit].push_back({.run = [&node, &review, order] {
+    const base::Result<void> done =
+        node.write({.path = model::kAlignmentOrder, .mode = 0600}, order);
+    review.nodes().ask([](machines::Machine& each) {
+      refresh_observers({&each});
+      return base::Result<void>();
+    });
+    return done;
+  }});
+}
+
+}  // namespace systole::crmd::services
