@@ -88,8 +88,8 @@ void FileWatch::run() {
                                 {events_.fds()[1], POLLIN, 0}}};
   for (int timeout = -1;; std::this_thread::sleep_for(kBatchTime)) {
     if (poll(fds.data(), fds.size(), timeout) > 0 && fds[0].revents != 0) return;
-    const std::lock_guard lock(mutex_);
     const bool starts = fds[1].revents != 0 && has_new_permit();
+    const std::lock_guard lock(mutex_);
     if (starts) budget_.refill();
     read_events();
     const milliseconds now = process::time_since_boot();

@@ -239,6 +239,7 @@ void describe_project(Survey& survey, const Member& member, Caller caller,
   }
   if (containers.empty())
     needs.note_gap(base::cat(member.id, " has no container on ", survey.node().name));
+  if (!images || !networks) return;
   for (const DockerObject& each : containers)
     describe_container(survey, each, *images, *networks, description);
 }

@@ -140,12 +140,13 @@ const ProcessTable& Survey::processes() {
 }
 
 const std::vector<pid_t>& Survey::processes_of(const std::string& owner) {
-  processes();
-  return processes_->by_owner[owner];
+  static const std::vector<pid_t> kNone;
+  const auto found = processes().by_owner.find(owner);
+  return found == processes().by_owner.end() ? kNone : found->second;
 }
 
 bool Survey::has_lost_children(const std::string& owner) {
-  return !processes_of(owner).empty() && processes_->with_lost_children.contains(owner);
+  return !processes_of(owner).empty() && processes().with_lost_children.contains(owner);
 }
 
 const std::map<ino_t, Listener>& Survey::listeners() {

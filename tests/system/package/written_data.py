@@ -54,8 +54,8 @@ def plain_servers(site: rack.Rack) -> None:
         write(node.root, "/var/www/html/index.php", "<?php session_start(); $_SESSION['n'] = 1; echo 'page';")
         write(node.root, "/etc/nginx/sites-available/default",
               "server { listen 81; client_max_body_size 0; location / { proxy_pass http://127.0.0.1:80; } }\n")
-        node.run("printf '%s\\n' 'listen front' ' bind :82' ' maxconn 50' ' server web 127.0.0.1:81' >>/etc/haproxy/haproxy.cfg && "
-                 "sed -i 's/^global/&\\n maxconn 100/' /etc/haproxy/haproxy.cfg")
+        node.run("printf '%s\\n' 'listen front' ' bind :82' ' maxconn 50' ' server web 127.0.0.1:81' "
+                 ">>/etc/haproxy/haproxy.cfg && sed -i 's/^global/&\\n maxconn 100/' /etc/haproxy/haproxy.cfg")
     first.run(f"{ADD} web --address {ADDRESS} --unit apache2 --unit nginx --unit haproxy --prefer node1")
     first.run(f"head -c 3000000 /dev/zero | curl -fsS --data-binary @- http://{ADDRESS}:82/index.php | grep page")
     first.run("ls /var/lib/php/sessions/sess_*")
@@ -87,10 +87,11 @@ def container(site: rack.Rack) -> None:
     """The folder that the container only reads is no finding."""
     first = site.nodes[0]
     for node in site.nodes:
-        node.run("tar -C /bin -c busybox | docker import - localhost/app && mkdir -p /srv/queue /srv/pages && date >/srv/pages/index")
+        node.run("tar -C /bin -c busybox | docker import - localhost/app && mkdir -p /srv/queue")
         write(node.root, "/srv/pages/start", "exec 3>/queue/open; echo 1 >&3; echo 1 >/rows/1; exec /busybox sleep 8765\n")
-    add_unit(site, "boxed.service", "[Service]\nExecStart=/usr/bin/docker run --rm --init --network none --name boxed -v rows:/rows "
-                                    "-v /srv/queue:/queue -v /srv/pages:/pages localhost/app /busybox sh /pages/start\n")
+    add_unit(site, "boxed.service", "[Service]\nExecStart=/usr/bin/docker run --rm --init --network none --name boxed "
+                                    "-v rows:/rows -v /srv/queue:/queue -v /srv/pages:/pages "
+                                    "localhost/app /busybox sh /pages/start\n")
     first.run(f"{ADD} boxed --unit boxed --prefer node1")
     machines.wait_until(first.root.file("/srv/queue/open").exists, 60, "the container runs")
     scenarios.expect(findings(first, "data-outside"), "data-outside:/srv/queue data-outside:/var/lib/docker/volumes/rows/_data",
@@ -105,8 +106,9 @@ def second_database(site: rack.Rack) -> None:
     first.run(f"{ADD} db {engines.MOUNT} --address {ADDRESS} --unit store --prefer node1")
     first.run("systemd-run --unit shell --working-directory /srv/data sh -c 'exec sleep 600 >backup.tar'")
     scenarios.expect(findings(first, "foreign-process"), "", "the findings")
-    first.run(f"systemctl stop shell && cd / && pg_createcluster {version} next -d /srv/data/next --port 5433 -o \"listen_addresses=*\" "
-              f"-- --no-sync -A trust && echo 'host all all all trust' >>/etc/postgresql/{version}/next/pg_hba.conf && "
+    first.run(f"systemctl stop shell && cd / && pg_createcluster {version} next -d /srv/data/next --port 5433 "
+              "-o 'listen_addresses=*' -- --no-sync -A trust && "
+              f"echo 'host all all all trust' >>/etc/postgresql/{version}/next/pg_hba.conf && "
               f"systemctl start postgresql@{version}-next")
     engines.await_standby(first, "db", "not_ready", "so a move would end it")
     first.run(f"{repair_of(first, 'so a move would end it')} {FORCED}")
@@ -128,7 +130,8 @@ def sftp(site: rack.Rack) -> None:
     first.run(f"{ADD} sftp {engines.MOUNT} --address {ADDRESS} --unit sftp --check tcp://{ADDRESS}:2222 --prefer node1")
     scenarios.expect(findings(first, "foreign-process"), "foreign-process:sftp.service", "the findings")
     first.run("mkdir /etc/sftp && ssh-keygen -q -t ed25519 -N '' -f /etc/sftp/key && "
-              f"echo 'HostKey /etc/sftp/key' >>/etc/ssh/sshd_config_sftp && systole sync sftp --yes && systole restart sftp {FORCED}")
+              "echo 'HostKey /etc/sftp/key' >>/etc/ssh/sshd_config_sftp")
+    first.run(f"systole sync sftp --yes && systole restart sftp {FORCED}")
     engines.await_standby(first, "sftp", "ready")
     remove(first, "sftp")
 
