@@ -351,7 +351,7 @@ model::ReadinessFinding Jobs::Keeper::unassigned(const JobFacts& job,
   // The repair must work as it stands, so it names some service.
   if (owner == nullptr) {
     owner = &marks.front();
-    hint = cat("; it may be a job of another service than ", owner->name);
+    hint = cat("; check that ", owner->name, " is the right one for it");
   }
   return {std::string(model::readiness_rule::kJobUnassigned), job.name,
           cat("The job ", job.name, " on ", assignments_.node_name(), " belongs to no service",
