@@ -2,7 +2,7 @@
 
 import time
 
-from tests.harness import rack
+from tests.harness import examples, rack
 from tests.harness import systemd_machine as machines
 from tests.system.package import scenarios
 from tests.system.package.cluster_commands import CREATE, FENCE, FORCED
@@ -159,7 +159,7 @@ def findings(site: rack.Rack) -> None:
     second.run("rm /power/runs/tick-fails && mv /var/backups/gone /var/backups/web")
     second.expect_exit(repairs["job-failed:tick.timer"], 0)
     second.expect_exit(repairs["job-failed:/etc/cron.d/report"], 0, "Running as root")
-    second.expect_exit(repairs["job-unassigned:/etc/cron.d/late"] + " --yes", 0)
+    examples.compare("jobs.md#assign", second.expect_exit(repairs["job-unassigned:/etc/cron.d/late"] + " --yes", 0))
     second.run("crm_attribute --name check-ignore --update job-unassigned:/etc/cron.d/own")
     await_problems(second)
     scenarios.expect(second.output("cat /etc/cron.d/late"), first.output("cat /etc/cron.d/late"), "the copy")
