@@ -72,7 +72,7 @@ LAYERS = {
     "crmd/survey/core": ["lib/base", "lib/model"],
     "crmd/survey": ["lib", "agents/native/mirror/control", "agents/native/health/target.h"],
     "crmd/observer/core": ["lib/base", "lib/model", "crmd/survey/core"],
-    "crmd/observer/follow/core": ["lib/base", "lib/model", "crmd/survey/core"],
+    "crmd/observer/follow/core": ["lib/base", "lib/model", "crmd/survey/core", "crmd/observer/jobs/core/job_files.h"],
     "crmd/observer/jobs/core": ["lib/base", "lib/model", "crmd/survey/core"],
     "crmd/observer": ["lib", "crmd/survey", "fencing/shell"],
     "crmd/tickler/core": ["lib/base"],

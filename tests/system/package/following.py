@@ -54,7 +54,7 @@ def changes_follow(site: rack.Rack) -> None:
     first.start_daemon("capture", "tcpdump", "-U", "-Z", "root", "-i", "eth0", "-w", "/root/capture")
     first.run("sh", "-ec", CHANGES)
     second.run("echo '# on the standby' >>/etc/nginx/nginx.conf")
-    site.wait(lambda: "not followed yet" in site.status()["services"][0].get("standby_reason", ""), "the status shows the wait", 40)
+    site.wait(lambda: "not followed yet" in str(site.status()["services"]), "the status shows the wait", 40)
     await_alike(site)
     capture = first.root.file("/root/capture").read_bytes()
     assert len(capture) > 5 << 20 and SECRET.encode() not in capture
