@@ -31,8 +31,10 @@ std::string through_descriptor(const process::UniqueFd& fd) {
   return base::cat("/proc/self/fd/", fd.get());
 }
 
-/// A host may be called "web" or "mail", and programs are full of such words.
+/// A host may be called "web" or "mail", and programs are full of such words. In JSON, a program
+/// records where it has made something more often than a person sets a name.
 bool may_name_host(const std::string& path) {
+  if (path.ends_with(".json")) return false;
   return lies_in_any(path, "/etc /usr/local/etc") ||
          std::ranges::any_of(base::split(".cfg .conf .env .ini .toml .yaml .yml", " "),
                              [&](std::string_view ending) { return path.ends_with(ending); });

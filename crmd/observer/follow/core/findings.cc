@@ -75,7 +75,7 @@ std::vector<Differences::const_iterator> reported_keys(const Replica& replica, b
   for (auto each = all.begin(); each != all.end(); ++each) {
     const Verdict& verdict = each->second.verdict;
     // Only the node that has tried knows of a failed copy.
-    if (!is_reported(each->second, now) || replica.recorder().is_waiting(each->first) ||
+    if (!is_reported(each->second, now) || replica.is_changing(each->first) ||
         (!is_standby && verdict.reason != Reason::kBlocked))
       continue;
     const auto above = all.find(std::string(folder_of(each->first)));
@@ -130,8 +130,8 @@ std::string find_gap(const Replica& replica, Now now) {
   if (replica.is_comparing()) return "the files of the nodes are being compared";
   for (const auto& [name, peer] : replica.peers().all()) {
     if (peer.status.waiting == 0 && peer.is_current()) continue;
-    const std::string& first = peer.status.first_waiting;
-    return cat(first.empty() ? "a change" : "a change of " + title_of(first), " on ", name,
+    const std::set<std::string>& keys = peer.status.first_waiting;
+    return cat(keys.empty() ? "a change" : "a change of " + title_of(*keys.begin()), " on ", name,
                peer.status.waiting > 1 ? " and others have" : " has", " not followed yet");
   }
   for (const auto& [key, difference] : replica.differences()) {
@@ -177,7 +177,7 @@ std::string describe(const std::string& key, const Verdict& verdict) {
                 name == 'S' ? verdict.source : (name == 'T' ? verdict.target : verdict.detail));
     rest.remove_prefix(at + 2);
   }
-  return text.append(rest);
+  return cat(text, rest, verdict.names_node ? ", and it names its own node" : "");
 }
 
 void amend_report(const Replica& replica, bool is_standby, Now now,

@@ -1,5 +1,6 @@
 #include "crmd/observer/follow/core/peers.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "lib/base/strings.h"
@@ -7,7 +8,8 @@
 
 // A message consists of rows. The first one has the kind:
 //
-//   status-1    the node, and its Status; then its scope, and its packages if they have changed
+//   status-1    the node, and its Status; then its scope, some keys that wait, and its packages
+//               if they have changed
 //   ask-1       the node that is asked, and the number after which it is to send its versions
 //   versions-1  the node that has asked, that number, and the last one; then the versions
 namespace systole::observer::follow {
@@ -27,12 +29,12 @@ std::string status_message(const Status& status, const std::optional<Status>& be
   const NodeFacts& facts = status.facts;
   const bool has_packages = !before || before->facts.packages != facts.packages;
   std::string text;
-  model::append_row(
-      {"status-1", facts.name, mark(!before), mark(has_packages), mark(facts.is_on), facts.pause,
-       mark(facts.is_failing), mark(facts.serves), cat(status.last), mark(status.is_scanning),
-       mark(status.is_recording), cat(status.waiting), status.first_waiting},
-      text);
+  model::append_row({"status-1", facts.name, mark(!before), mark(has_packages), mark(facts.is_on),
+                     facts.pause, mark(facts.is_failing), mark(facts.serves), cat(status.last),
+                     mark(status.is_scanning), mark(status.is_recording), cat(status.waiting)},
+                    text);
   append_scope(status.scope, text);
+  for (const std::string& key : status.first_waiting) model::append_row({"waiting", key}, text);
   if (!has_packages) return text;
   for (const auto& [name, version] : facts.packages)
     model::append_row({"package", name, version}, text);
@@ -44,6 +46,11 @@ std::string status_message(const Status& status, const std::optional<Status>& be
 std::string Peers::node_of(const std::string& member) const {
   const auto found = nodes_.find(member);
   return found == nodes_.end() ? "" : found->second;
+}
+
+bool Peers::is_waiting(const std::string& key) const {
+  return std::ranges::any_of(
+      peers_, [&](const auto& each) { return each.second.status.first_waiting.contains(key); });
 }
 
 void Peers::update(const Status& own, Now now) {
@@ -102,12 +109,12 @@ void Peers::read_status(const std::string& member, std::string_view message, New
                 count_in(row[8]),
                 !row[9].empty(),
                 !row[10].empty(),
-                count_in(row[11]),
-                is_valid_key(row[12]) ? row[12] : ""};
+                count_in(row[11])};
   if (row[3].empty()) status.facts.packages = known.facts.packages;
   for (const std::string_view each : rows) {
-    if (const model::Row package(each); package[0] == "package")
-      status.facts.packages[package[1]] = package[2];
+    const model::Row item(each);
+    if (item[0] == "package") status.facts.packages[item[1]] = item[2];
+    if (item[0] == "waiting" && is_valid_key(item[1])) status.first_waiting.insert(item[1]);
   }
   news.has_new_facts = news.has_new_facts || status.facts != known.facts;
   known = std::move(status);

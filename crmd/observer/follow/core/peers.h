@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,8 +25,8 @@ struct Status {
   std::uint64_t last = 0;  ///< the number of its last version
   bool is_scanning = true;
   bool is_recording = false;
-  std::size_t waiting = 0;  ///< its changes that are no versions yet
-  std::string first_waiting{};
+  std::size_t waiting = 0;                ///< its changes that are no versions yet
+  std::set<std::string> first_waiting{};  ///< some of their keys
 
   bool operator==(const Status&) const = default;
 };
@@ -56,6 +57,8 @@ class Peers {
 
   /// By node. These are the members of the group that have announced themselves.
   const std::map<std::string, Peer>& all() const { return peers_; }
+  /// Whether another node is known to have changed the key again.
+  bool is_waiting(const std::string& key) const;
   /// Empty for a member that has not announced itself.
   std::string node_of(const std::string& member) const;
 

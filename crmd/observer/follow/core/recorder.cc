@@ -252,8 +252,10 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
     if (before.has(kOwned) && !version.has(kOwned)) version.flags |= kDefault;
     version.flags |= batch_.flags & kOlder;
   }
-  if (is_older(seen, row.own)) batch_.flags |= kOlder;
-  if (is_older(seen, row.own) || before.has(kOlder)) version.flags |= kOlder;
+  if (is_older(seen, row.own)) {
+    batch_.flags |= kOlder;
+    version.flags |= kOlder;
+  }
   version.flags |= batch_.flags & kSuspect;
   version = successor(row, std::move(version), now);
   if (batch_.restless.contains(key)) version.unrest += 2;
@@ -267,7 +269,8 @@ Version Recorder::successor(const Ledger::Row& row, Version version, Now now) co
   version.made = now.wall;
   version.earlier_digest = before.state.digest;
   version.ancestors.clear();
-  add_ancestors(version, before, row);
+  // A restore takes no account of the later versions, and so neither does an edit after it.
+  if (!version.has(kOlder)) add_ancestors(version, before, row);
   if (before.author.empty() || now.wall - before.made > kUnrestMemory) return version;
   version.unrest = before.unrest;
   if (before.author != context_.node)
@@ -301,14 +304,6 @@ void Recorder::adopt(const std::string& key, Ledger::Row& row, const Version& ot
   Version& own = row.own.version;
   if (own.id == 0 || other.id == 0 || own.id == other.id || own.replaces(other)) return;
   add_ancestors(own, other, row);
-  context_.ledger.put(key, row.own, true);
-}
-
-void Recorder::note_agreement(const std::string& key, Ledger::Row& row) {
-  Version& own = row.own.version;
-  const auto is_equal = [&](const auto& peer) { return peer.second.state == own.state; };
-  if (!own.has(kOlder) || !std::ranges::all_of(row.peers, is_equal)) return;
-  own.flags &= ~kOlder;
   context_.ledger.put(key, row.own, true);
 }
 

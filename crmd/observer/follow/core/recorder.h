@@ -66,9 +66,6 @@ class Recorder {
   void insist(std::span<const std::string> keys, Now now);
   /// Makes the own version a descendant of `other`, which has the same state.
   void adopt(const std::string& key, Ledger::Row& row, const Version& other);
-  /// A node that is online has the same state. A change of a restored file follows only after all
-  /// nodes have had it.
-  void note_agreement(const std::string& key, Ledger::Row& row);
   /// Records that another node's version has replaced the own one.
   void note_installed(const Installation& done);
 

@@ -13,6 +13,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::size_t kReviewsInOneStep = 500;
+constexpr std::size_t kMostAnnouncedKeys = 100;
 constexpr std::size_t kLongestTransfer = 200;
 constexpr std::int64_t kLargestTransfer = 32 << 20;
 /// An owner's account may be on its way, so only the second failure is reported.
@@ -84,7 +85,6 @@ Verdict Replica::verdict_on(const std::string& key, Ledger::Row& row) {
                  : judge({facts_, row.own.version}, {peer.status.facts, theirs},
                          is_behaviour(context_.lists, key, row.own.version, theirs), wall_);
     if (verdict.reason <= Reason::kAlike) recorder_.adopt(key, row, theirs);
-    if (is_equal) recorder_.note_agreement(key, row);
     // A version that follows to this node may end its differences with all others.
     const auto weight = [&](const Verdict& each) {
       return std::pair(each.reason == Reason::kFollows && each.target == facts_.name, each.reason);
@@ -250,14 +250,14 @@ std::optional<milliseconds> Replica::due() const {
 
 Status Replica::status() const {
   if (recorder_.is_scanning()) return {facts_, recorder_.scanned()};
-  const std::vector<std::string> first = recorder_.waiting_keys(1);
+  const std::vector<std::string> first = recorder_.waiting_keys(kMostAnnouncedKeys);
   return {facts_,
           recorder_.scanned(),
           context_.ledger.last_number(),
           false,
           recorder_.is_recording(),
           recorder_.waiting_count(),
-          first.empty() ? "" : first.front()};
+          {first.begin(), first.end()}};
 }
 
 std::vector<std::string> Replica::choose(const std::vector<std::string>& names) const {
@@ -270,9 +270,9 @@ std::vector<std::string> Replica::choose(const std::vector<std::string>& names) 
   std::set<std::string> keys;
   for (const auto& [key, difference] : differences_) {
     const Verdict& verdict = difference.verdict;
-    const bool is_chosen = names.empty()
-                               ? verdict.reason >= Reason::kOff && verdict.advised() == facts_.name
-                               : is_named(key, verdict.reason >= Reason::kPaused);
+    const bool is_chosen = names.empty() ? verdict.reason >= Reason::kOff &&
+                                               verdict.advised() == facts_.name && !is_changing(key)
+                                         : is_named(key, verdict.reason >= Reason::kPaused);
     if (!is_chosen) continue;
     keys.insert(key);
     if (!key.starts_with('/') || !context_.ledger.find(key).own.version.state.exists()) continue;

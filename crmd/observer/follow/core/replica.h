@@ -35,6 +35,10 @@ class Replica {
   /// Whether differences() may lack some, because a scan or a comparison is not finished.
   bool is_comparing() const;
 
+  /// Whether a node has changed the key since its last version, so that its verdict is out of date.
+  bool is_changing(const std::string& key) const {
+    return recorder_.is_waiting(key) || peers_.is_waiting(key);
+  }
   /// Whether some changes have arrived, and others are still to come.
   bool is_transferring() const { return transfer_ || !plan_.empty(); }
 

@@ -3,10 +3,12 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "crmd/observer/follow/core/version.h"
 #include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
+#include "lib/model/followed.h"
 #include "lib/model/readiness.h"
 #include "lib/model/rows.h"
 
@@ -77,8 +79,7 @@ bool Scope::covers(std::string_view key) const {
 }
 
 std::set<std::string> usual_roots() {
-  return {"/etc",     "/home/*/.ssh/authorized_keys", "/opt", "/srv", "/usr/local",
-          "/var/www", "/var/spool/cron/crontabs"};
+  return base::split(model::kComparedFolders, " ") | std::ranges::to<std::set<std::string>>();
 }
 
 void append_scope(const Scope& scope, std::string& text) {

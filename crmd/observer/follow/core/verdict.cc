@@ -23,8 +23,8 @@ bool is_newer(const Version& one, const Version& other, UnixTime now) {
   if (descends(other, one, now)) return false;
   // A package that is installed after the other node's edit brings no change of its own.
   return descends(one, other, now) ||
-         (other.has(kDefault) && other.state.exists() && one.state.exists() && !one.has(kDefault) &&
-          !one.has(kFound));
+         (other.has(kDefault) && !other.has(kOlder) && other.state.exists() && one.state.exists() &&
+          !one.has(kDefault) && !one.has(kFound));
 }
 
 /// The package of either version that the nodes do not have in the same version; or an empty text.
@@ -73,13 +73,22 @@ Reason judge_change(Side source, Side target, bool is_behaviour) {
 
 /// Neither version is newer. `first` has the key.
 Verdict judge_rivals(Side first, Side second) {
+  if (first.version.has(kOlder) != second.version.has(kOlder)) {
+    const bool is_first = first.version.has(kOlder);
+    return {Reason::kOlder, (is_first ? first : second).node.name,
+            (is_first ? second : first).node.name, false};
+  }
   const auto has_past = [](const Version& each) { return each.id != 0 && !each.has(kFound); };
   const bool is_conflict = has_past(first.version) && has_past(second.version);
   const bool is_only = !second.version.state.exists();
   // A deletion is the harder mistake to notice, so the advice after a conflict keeps the file.
   const bool advises_second = second.node.serves && !first.node.serves && !(is_conflict && is_only);
-  return {is_conflict ? Reason::kConflict : Reason::kNeverAgreed, first.node.name, second.node.name,
-          !advises_second, is_only ? "only" : ""};
+  return {is_conflict ? Reason::kConflict : Reason::kNeverAgreed,
+          first.node.name,
+          second.node.name,
+          !advises_second,
+          is_only ? "only" : "",
+          names_own_node(first, second)};
 }
 
 Verdict judge_in_order(Side source, Side target, bool is_change, bool is_behaviour) {

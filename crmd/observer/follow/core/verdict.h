@@ -57,6 +57,7 @@ struct Verdict {
   std::string target{};
   bool advises_source = true;  ///< the safer repair keeps the version of `source`
   std::string detail{};        ///< a package, a pause, an error, or "only" if `target` lacks it
+  bool names_node = false;     ///< why the rivals were not made alike
 
   const std::string& advised() const { return advises_source ? source : target; }
   bool operator==(const Verdict&) const = default;

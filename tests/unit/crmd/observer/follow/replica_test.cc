@@ -96,6 +96,16 @@ TEST_F(Following, ChangeOnBothNodes_IsReportedAndEitherRepairWorks) {
   EXPECT_THAT(report().of_node, IsEmpty());
 }
 
+TEST_F(Following, DifferenceThatANodeHasJustChangedAgain_IsNotReported) {
+  start();
+  one.write("/etc/sudoers", "for a moment");
+  expect_held("/etc/sudoers", Reason::kOwnBehaviour, "node1");
+  one.write("/etc/sudoers", "");
+  world.run(1s);
+  EXPECT_THAT(report().of_node, IsEmpty());
+  EXPECT_THAT(one.replica->choose({}), IsEmpty());
+}
+
 TEST_F(Following, SameChangeOnBothNodes_IsAnAgreement) {
   start();
   on_both(kConf, "by Ansible");
