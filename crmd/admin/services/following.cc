@@ -16,6 +16,10 @@ std::optional<std::string_view> follow_setting(xml::Element configuration) {
 
 }  // namespace
 
+bool changes_follow(xml::Element configuration) {
+  return base::parse_bool(follow_setting(configuration).value_or("")).value_or(false);
+}
+
 void Following::add(xml::Element configuration, const Difference& difference, EditReview& review) {
   if (model_ || difference.is_removal() || difference.before.form != Service::Form::kAbsent ||
       !review.nodes().is_local())
@@ -30,9 +34,7 @@ void Following::edit(xml::Element configuration) const {
 }
 
 void Following::add_steps(change::Plan& plan, EditReview& review) const {
-  if (!model_ ||
-      !base::parse_bool(follow_setting(plan.configuration.root()).value_or("")).value_or(false))
-    return;
+  if (!model_ || !changes_follow(plan.configuration.root())) return;
   const auto cluster = review.nodes().cluster();
   const auto model = !cluster          ? cluster.error()
                      : model_->empty() ? (*cluster)->own_session()

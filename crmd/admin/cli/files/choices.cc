@@ -57,7 +57,10 @@ base::Result<void> await_copies(Followers& followers, const std::set<std::string
         if (row[2] != "follows") known = row;
       }
     }
-    const auto is_due = [](const auto& each) { return each.second[2] == "follows"; };
+    // A node takes no version while a change of its own is settling.
+    const auto is_due = [](const auto& each) {
+      return each.second[2] == "follows" || each.second[2] == "recent";
+    };
     const bool is_late = std::chrono::steady_clock::now() > end;
     if (std::ranges::any_of(open, is_due) && !is_late) continue;
     for (const std::string& line : missing) runner.say(line);
