@@ -45,6 +45,9 @@ ARGUMENTS = {
     "fence-test": ("@nodes",),
     "drill": ("@resources", "..."),
     "claims": ("", "@resources", "@nodes"),
+    "files keep": ("@files", "..."),
+    "files history": ("@files",),
+    "files restore": ("@files",),
     "agent test": ("@files",),
     "import": ("", "@files", "..."),
 }

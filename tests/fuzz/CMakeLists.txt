@@ -50,6 +50,7 @@ systole_fuzzer(executor_record_fuzz SOURCES executor_record_fuzz.cc DEPS agents_
 systole_fuzzer(witness_fuzz SOURCES witness_fuzz.cc DEPS fencing_witness)
 systole_fuzzer(booth_fuzz SOURCES booth_fuzz.cc DEPS crmd_admin_cli_check_rules)
 systole_fuzzer(tickler_fuzz SOURCES tickler_fuzz.cc DEPS crmd_tickler_core)
+systole_fuzzer(following_fuzz SOURCES following_fuzz.cc ../unit/crmd/observer/follow/world.cc DEPS crmd_observer_follow_core)
 systole_fuzzer(mirror_fuzz SOURCES mirror_fuzz.cc DEPS agents_native_mirror_control)
 systole_fuzzer(fence_faults_fuzz SOURCES fence_faults_fuzz.cc DEPS fencing_core)
 systole_fuzzer(services_file_fuzz SOURCES services_file_fuzz.cc DEPS crmd_admin_services)

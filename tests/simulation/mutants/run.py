@@ -3,7 +3,8 @@
 usage: python3 -m tests.simulation.mutants.run [--work DIR | --built DIR] [--seeds N] [--jobs N]
                                     [-D VARIABLE=VALUE]... [NAME...]
 
-NAME picks the mutants whose names contain it. "rule-" picks those of the interlock's rules, and "witness-" those of the witness.
+NAME picks the mutants whose names contain it. "rule-" picks those of the interlock's rules, "witness-" those of the witness,
+and "follow-" those of the changes that follow between the nodes.
 
 The copy is built once, and an environment variable turns on one bug at a time. The simulator has to find it, unless the mutant
 names a unit test. The same seeds and tests are then run without it, and must pass. The exit status is 1 if a mutant survives,
@@ -21,11 +22,12 @@ from pathlib import Path
 
 from tests.simulation.mutants import plant, unit_tests
 from tests.simulation.mutants.catalog import MUTANTS, Mutant
+from tests.simulation.mutants.following_rules import FOLLOWING_MUTANTS
 from tests.simulation.mutants.interlock_rules import RULE_MUTANTS
 from tests.simulation.mutants.witness_rules import WITNESS_MUTANTS
 
 ROOT = Path(__file__).resolve().parents[3]
-ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *WITNESS_MUTANTS]
+ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *WITNESS_MUTANTS, *FOLLOWING_MUTANTS]
 
 
 @dataclass(frozen=True)

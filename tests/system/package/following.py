@@ -9,6 +9,7 @@ import time
 from tests.harness import examples, rack
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
+from tests.system.cluster.test_fence_test import validate
 from tests.system.package import founding, scenarios
 from tests.system.package.cluster_commands import CREATE, FENCE, FORCED, expect_exit
 from tests.system.package.footprint import RELEASE_6
@@ -59,8 +60,9 @@ def changes_follow(site: rack.Rack) -> None:
     capture = first.root.file("/root/capture").read_bytes()
     assert len(capture) > 5 << 20 and SECRET.encode() not in capture
     scenarios.expect(first.main_pid("nginx"), nginx, "the process of nginx")
-    expect_exit(second, "systole files", 0)
-    site.wait(lambda: "followed from node1 to node2" in second.output("systole history --events"), "the history has the change", 30)
+    for action in ("list", "history"):
+        validate(json.loads(second.output(f"systole files {action} --output-as=json")), "files-1.schema.json")
+    site.wait(lambda: "followed from node1 to node2" in second.output("systole history events"), "the history has the change", 30)
 
 
 def mistakes_stay(site: rack.Rack) -> None:
