@@ -5,7 +5,7 @@ units of systemd run as resources, and our own commands set up clusters.
 Usage: python3 -m tests.system.package.run --packages DIR --work DIR [--debian 12|13] [TEST...].
 DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
-The tests "upgrade", "upgrade-services" and "upgrade-secrets" exist if LAB_RELEASE_6_PACKAGES
+The tests "upgrade", "upgrade-services", "upgrade-following" and "upgrade-secrets" exist if LAB_RELEASE_6_PACKAGES
 names the folder with the packages of release 0.6.
 """
 
