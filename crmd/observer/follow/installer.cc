@@ -126,6 +126,12 @@ base::Result<void> Installer::prepare(std::size_t position, Installation& instal
   const std::string& key = installation.key;
   const Kind wanted = installation.version.state.kind;
   if (context_.tree.stamp(key) != installation.present.stamp) return changed_meanwhile();
+  for (const AccountCommand& each : plan_system_owner(
+           context_.tables, installation.version.state.owner, installation.version.system_owner)) {
+    const base::Result<void> created = run_account_command(each);
+    context_.read_tables_again();
+    if (!created) return created;
+  }
   const std::string above(folder_of(key));
   Prepared change{&installation, open_without_links(above, O_RDONLY | O_DIRECTORY)};
   if (!change.folder) return process::system_error("open the folder " + above, errno);

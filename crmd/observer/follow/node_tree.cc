@@ -230,6 +230,7 @@ std::optional<Entry> NodeTree::look_at_path(const std::string& key) {
   if (fstat(handle.get(), &status) != 0 || stamp_of(status).empty()) return std::nullopt;
   State& state = version.state;
   state = {State::Kind::kFolder, "", owners_.owner_of(status), status.st_mode & 07777U};
+  version.system_owner = describe_system_owner(tables_, state.owner);
   std::string content;
   if (S_ISLNK(status.st_mode)) {
     content = read(key, 0, PATH_MAX).value_or("");

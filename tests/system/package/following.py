@@ -20,6 +20,7 @@ SECRET = "the-password-of-the-shop"
 OLD_SERVER = """
 useradd -m -G adm -p "$(openssl passwd -6 first)" ann
 mkdir -p /opt/shop/1/cache && echo one >/opt/shop/1/index && ln -s 1 /opt/shop/current && chown -R ann: /opt/shop
+useradd --system shop && chown shop: /opt/shop/1/cache
 echo '# tuned' >>/etc/nginx/nginx.conf
 """
 CHANGES = f"""

@@ -99,8 +99,11 @@ Tables read_tables(const TableTexts& texts, const std::vector<std::string>& own_
   }
   for (const auto& [name, line] : users) {
     tables.user_ids[name] = line[2];
-    if (!is_person(line[2])) continue;
     const std::string group = holder_of(tables.group_ids, line[3]);
+    if (!is_person(line[2])) {
+      tables.system_users[name] = base::join({line[2], group, line[5], line[6]}, ":");
+      continue;
+    }
     Fields fields = {line[2], group.empty() ? line[3] : group, line[4], line[5], line[6]};
     fields.append_range(shadow[name] | std::views::drop(1));
     fields.resize(kUserFields);
@@ -136,6 +139,33 @@ base::Result<Commands> plan_account(const Tables& tables, const std::string& key
   if (parts[0] == "user") return plan_user(tables, name, fields_of(*content, kUserFields));
   if (auto fits = check_id(tables.group_ids, "group", name, *content); !fits) return fits.error();
   return Commands{{{"groupadd", "-g", *content, "--", name}}};
+}
+
+std::string describe_system_owner(const Tables& tables, std::string_view owner) {
+  if (owner == "root:root") return "";
+  const Fields names = fields_of(owner, 2);
+  const auto user = tables.system_users.find(names[0]);
+  const auto group = tables.group_ids.find(names[1]);
+  return cat(group == tables.group_ids.end() || is_person(group->second) ? "" : group->second, ":",
+             user == tables.system_users.end() ? "" : user->second);
+}
+
+Commands plan_system_owner(const Tables& tables, std::string_view owner,
+                           std::string_view description) {
+  const Fields names = fields_of(owner, 2);
+  const Fields wanted = fields_of(description, 5);
+  Commands commands;
+  // With --force, groupadd accepts a group that exists, and replaces an id that is taken.
+  if (!wanted[0].empty() && !tables.group_ids.contains(names[1]))
+    commands.push_back({{"groupadd", "--system", "--force", "-g", wanted[0], "--", names[1]}});
+  if (wanted[1].empty() || tables.user_ids.contains(names[0])) return commands;
+  const std::string& group = wanted[2].empty() ? names[1] : wanted[2];
+  commands.push_back({{"groupadd", "--system", "--force", "--", group}});
+  Fields user = {"useradd", "--system", "-M", "-N", "-g", group, "-d", wanted[3], "-s", wanted[4]};
+  if (holder_of(tables.user_ids, wanted[1]).empty()) user.append_range(Fields{"-u", wanted[1]});
+  user.append_range(Fields{"--", names[0]});
+  commands.push_back({user});
+  return commands;
 }
 
 std::string with_host(std::string_view hosts, const std::string& key, std::string_view content) {

@@ -30,6 +30,8 @@ struct Tables {
   bool has_hosts = false;
   std::map<std::string, std::string> user_ids{};  ///< of all accounts, by name
   std::map<std::string, std::string> group_ids{};
+  /// The id, primary group, home and shell of each other user, separated by colons.
+  std::map<std::string, std::string> system_users{};
 };
 
 /// The hosts among `own_names`, which are those of the nodes, are left out.
@@ -48,6 +50,13 @@ struct AccountCommand {
 /// the repair at the end of the message.
 base::Result<std::vector<AccountCommand>> plan_account(const Tables& tables, const std::string& key,
                                                        const std::optional<std::string>& content);
+
+/// Version::system_owner for a State::owner. It leaves out root and people.
+std::string describe_system_owner(const Tables& tables, std::string_view owner);
+/// The commands that create those parts of the owner that this node lacks. Such an account belongs
+/// to an application that a person has installed. It gets the same id if that is free.
+std::vector<AccountCommand> plan_system_owner(const Tables& tables, std::string_view owner,
+                                              std::string_view description);
 
 /// The file /etc/hosts with this content for a host's key; an empty one deletes it.
 std::string with_host(std::string_view hosts, const std::string& key, std::string_view content);

@@ -27,7 +27,7 @@ std::string to_row(std::string_view key, const Version& version) {
       {key, cat(version.id), ancestors, cat(static_cast<char>(state.kind)), state.digest,
        state.owner, cat(state.mode), cat(version.flags), cat(version.size), cat(version.modified),
        version.package, state.attributes, version.neutral, version.named_nodes, version.author,
-       cat(version.made), version.earlier_digest, cat(version.unrest)},
+       cat(version.made), version.earlier_digest, cat(version.unrest), version.system_owner},
       row);
   return row;
 }
@@ -44,7 +44,8 @@ std::optional<KeyedVersion> parse_version_row(std::string_view text) {
                   .named_nodes = row[13],
                   .package = row[10],
                   .author = row[14],
-                  .earlier_digest = row[16]};
+                  .earlier_digest = row[16],
+                  .system_owner = row[18]};
   number(1, version.id);
   for (const std::string_view each : base::split(row[2], "."))
     version.ancestors.push_back(base::parse_integer<std::uint64_t>(each).value_or(0));

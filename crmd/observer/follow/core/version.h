@@ -69,6 +69,7 @@ struct Version {
   UnixTime made = 0;
   std::string earlier_digest{};  ///< of the version before
   int unrest = 0;                ///< grows while the key is changed back and forth
+  std::string system_owner{};    ///< what a node needs to create the owner; see tables.h
 
   bool has(Flag flag) const { return (flags & flag) != 0; }
   bool replaces(const Version& other) const;

@@ -59,6 +59,19 @@ TEST(FollowedTables, HashIsNoArgument_AndIdsAreNeverChanged) {
             base::Errc::kNotFound);
 }
 
+TEST(FollowedTables, MissingOwnerIsCreated_OnlyIfItIsASystemAccount) {
+  const Tables source = read_tables(kTexts, {});
+  const Tables target = read_tables({"root:x:0:0\n", "root:x:0:\n", "root:*\n", ""}, {});
+  const auto plan = [&](const Tables& on, const char* owner) {
+    return plan_system_owner(on, owner, describe_system_owner(source, owner));
+  };
+  EXPECT_TRUE(plan(target, "ann:ann").empty());
+  EXPECT_TRUE(plan(source, "www-data:adm").empty());
+  ASSERT_FALSE(plan(target, "www-data:adm").empty());
+  EXPECT_THAT(base::join(plan(target, "www-data:adm").back().argv, " "),
+              HasSubstr("-d /var/www -s /bin/false -u 33 -- www-data"));
+}
+
 TEST(FollowedKeys, CannotLeaveTheirFolderOrBecomeAnOption) {
   for (const char* key : {"/etc/../root/x", "/etc//x", "etc/x", "/", "", "user:-r", "user:a/b",
                           "user:", "member:a", "x:y"})
