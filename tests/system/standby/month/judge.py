@@ -87,14 +87,17 @@ class Judge:  # pylint: disable=too-many-instance-attributes  # It remembers the
         return status
 
     def repair(self, problem: Problem, outcome: Outcome) -> bool:
-        """Types the repair of a problem, unless this step has typed it before."""
+        """Types the repair of a problem, unless it has worked before in this step. One that fails gets a second try."""
         node = next((each for each in self.office.nodes if each.name == problem.repair_node), self.office.serving)
         command = f"{node.name}# {problem.repair}"
-        if not problem.repair or command in outcome.commands:
+        failure = f"the repair {command} has failed"
+        if not problem.repair or outcome.commands.count(command) > (failure in outcome.faults):
             return False
         outcome.commands.append(command)
         done = self.office.run(node, problem.typed_repair(self.patience), check=False)
         say(f"  {command}" + (f"\n{done.stdout}[exit {done.returncode}]" if done.returncode else ""))
+        if done.returncode != 0 and failure not in outcome.faults:
+            outcome.faults.append(failure)
         return True
 
     def await_quiet(self, watch: Watch) -> None:

@@ -88,9 +88,9 @@ UPDATE = "apt-get install /updates/apache2.deb"
 OFFER = "/etc/apache2/conf-available/offer.conf"
 UPGRADE = server.blocks("postgresql-upgrade.md")
 
-# The firewall is the machine's own behaviour, so the new node gets it only on request.
+# The new node gets the firewall, which is a machine's own behaviour, and a system account only on request.
 SET_UP = Step("set-up", [WAIT, (EXAMPLE, "recipes/web-site.md#service"), (EXAMPLE, "recipes/sftp.md#service")], server.QUESTIONS,
-              sign="nftables", afterwards=CAN_RENEW)
+              sign="nftables|account orders", afterwards=CAN_RENEW)
 
 MONTH = (
     Step("php-setting", [(SERVING, "sed -i '/^upload_max_filesize/s/=.*/= 64M/' /etc/php/8.2/apache2/php.ini" + RELOAD)],
