@@ -197,11 +197,14 @@ class Judge:  # pylint: disable=too-many-instance-attributes  # It remembers the
         """All starts of jobs so far."""
         return verdicts.parse_runs(self.office.client.output("cat", server.TALLY))
 
-    def ask_jobs(self, outcome: Outcome, span: Span) -> None:
-        """A new job may be skipped until its step has ended."""
+    def ask_jobs(self, span: Span, next_outcome: Outcome) -> None:
+        """Completes the last outcome. A job that the next step has added counts for that step, and is excused during it."""
         runs = self.runs()
         for job, since in self.jobs.items():
-            outcome.faults += verdicts.job_faults(job, runs, span, self.outages, [*self.interruptions, Span(span.begin, since)])
+            excused = [*self.interruptions, Span(span.begin, since)]
+            faults = verdicts.job_faults(job, runs, span, self.outages, excused)
+            (next_outcome if since > span.begin else self.outcomes[-1]).faults.extend(faults)
+        say(f"Result: {verdicts.table(self.outcomes).splitlines()[-1]}")
 
     def await_services(self) -> bool:
         """Waits until all services run on the serving node."""
@@ -278,7 +281,7 @@ class Judge:  # pylint: disable=too-many-instance-attributes  # It remembers the
             self.act(step, outcome)
             cut = self.fail_over(step, outcome)
             if self.outcomes:
-                self.finish(Span(last_cut, cut))
+                self.ask_jobs(Span(last_cut, cut), outcome)
             self.outcomes.append(outcome)
             last_cut = cut
             self.rejoin()
@@ -287,9 +290,4 @@ class Judge:  # pylint: disable=too-many-instance-attributes  # It remembers the
         self.await_quiet(Watch(Step("the end", []), last))
         last.seconds = seconds
         self.await_jobs()
-        self.finish(Span(last_cut, time.time()))
-
-    def finish(self, span: Span) -> None:
-        """Completes the last outcome."""
-        self.ask_jobs(self.outcomes[-1], span)
-        say(f"Result: {verdicts.table(self.outcomes).splitlines()[-1]}")
+        self.ask_jobs(Span(last_cut, time.time()), last)

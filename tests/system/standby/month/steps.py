@@ -60,7 +60,9 @@ BLOG = """mkdir /var/www/blog /var/log/apache2/blog; echo news >/var/www/blog/in
           sed -i '2a ErrorLog /var/log/apache2/blog/error.log' weblog.conf
           a2ensite weblog"""
 
-EDIT_CRONTAB = f"""echo 'echo "* * * * * {server.tallied("newsletter", "php /var/www/shop/cron.php")}" >>"$1"' >/tmp/editor
+NEWSLETTER = "* * * * * " + server.tallied("newsletter", "php /var/www/shop/cron.php")
+# crontab ignores an edit that ends within the second in which it began.
+EDIT_CRONTAB = f"""echo 'sleep 1; echo "{NEWSLETTER}" >>"$1"' >/tmp/editor
                    EDITOR='sh /tmp/editor' crontab -u www-data -e"""
 
 NEW_CRON_JOB = f"echo '* * * * * postgres {server.tallied('vacuum', 'vacuumdb --quiet shop')}' >/etc/cron.d/vacuum"
