@@ -91,6 +91,7 @@ int run(const std::vector<std::string>& words) {
     return done ? 0 : 1;
   }
   if (words[0] == "owners") return print_owners({words.begin() + 1, words.end()});
+  if (words[0] == "await-alignment") return follow::await_alignment(), 0;
   if (words[0] == "files") {
     const std::string request = process::read_all(STDIN_FILENO, "the request").value_or("");
     return process::write_all(STDOUT_FILENO, follow::ask_follower(request)) ? 0 : 1;

@@ -46,9 +46,11 @@ NodeCondition read_configured_condition(xml::Element configuration, const std::s
   }
   if (is_true(properties["maintenance-mode"])) condition.pause = kInMaintenance;
   for (const xml::Element each : xml::xpath(configuration, "nodes/node").value_or({})) {
-    if (each.attribute("uname") != node) continue;
     cib::Values attributes = values_of(configuration, each, "instance_attributes");
-    condition.only_votes = is_true(attributes[model::kOnlyVotesAttribute]);
+    const bool only_votes = is_true(attributes[model::kOnlyVotesAttribute]);
+    if (!only_votes && each.attribute("type") != "remote") ++condition.compared_nodes;
+    if (each.attribute("uname") != node) continue;
+    condition.only_votes = only_votes;
     add_pause(attributes, condition);
   }
   return condition;

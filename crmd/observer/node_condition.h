@@ -14,7 +14,8 @@ namespace systole::observer {
 struct NodeCondition {
   bool follows = false;  ///< model::kFollowProperty
   bool only_votes = false;
-  std::string pause{};  ///< such as "is drained"; empty if there is none
+  std::size_t compared_nodes = 0;  ///< those of the cluster that have an observer
+  std::string pause{};             ///< such as "is drained"; empty if there is none
   bool is_failing = false;
   /// A text for the last failure of each member of a service. A new failure gives a new text.
   std::set<std::string> failures{};

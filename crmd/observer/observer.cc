@@ -7,7 +7,7 @@
 #include <ranges>
 
 #include "crmd/observer/follow/commands.h"
-#include "crmd/observer/follow/core/findings.h"
+#include "crmd/survey/core/gap.h"
 #include "crmd/survey/node/host_name.h"
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/launchers.h"
@@ -121,7 +121,7 @@ void Observer::keep_follower() {
   if (view_.condition().only_votes) return;
   if (!follower_) {
     auto started = follow::Follower::start(
-        {loop_, view_, caches_.packages,
+        {loop_, view_, caches_.packages, caches_.queries,
          [this] { return watch_ ? watch_->take_writes() : std::set<std::string>(); },
          [this] { publish(); }});
     if (started) follower_ = *std::move(started);
@@ -131,6 +131,7 @@ void Observer::keep_follower() {
   if (std::exchange(follower_error_, error) != error && failure)
     base::log(base::LogLevel::kWarning, "Cannot compare the files of the nodes: ", error,
               "; trying again");
+  folders_.merge(jobs_.programs());
   if (follower_) follower_->note_round(std::exchange(folders_, {}), std::exchange(data_, {}));
 }
 
@@ -208,6 +209,7 @@ void Observer::report(Survey* survey) {
     }
     const auto profile =
         parse_profile(exchange_.profile_of(service.name, process::time_since_boot()));
+    if (profile && follower_) follower_->create_folders(*profile);
     if (profile && survey != nullptr)
       found.services.push_back(
           judge_standby(*survey, service, *profile, memories_.of(service.name)));
@@ -222,7 +224,7 @@ void Observer::publish() {
   const std::string error = follower_ ? follower_->failure().value_or({}).message : follower_error_;
   if (follower_ && error.empty()) follower_->amend(found);
   if (!error.empty())
-    follow::add_gap(base::cat(view_.node().name, " cannot compare its files: ", error), found);
+    add_gap(base::cat(view_.node().name, " cannot compare its files: ", error), found);
   const auto now = process::time_since_boot();
   const std::string value =
       model::readiness_value(filter_.apply(std::move(found), view_.facts().accepted, now));

@@ -6,17 +6,18 @@
 
 #include <algorithm>
 #include <ctime>
+#include <ranges>
 
 #include "crmd/observer/follow/commands.h"
 #include "crmd/observer/follow/core/findings.h"
 #include "crmd/observer/follow/node_words.h"
+#include "crmd/survey/core/gap.h"
 #include "crmd/survey/core/paths.h"
 #include "lib/base/log.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/model/followed.h"
 #include "lib/process/boot_clock.h"
-#include "lib/process/child.h"
 #include "lib/process/file.h"
 
 namespace systole::observer::follow {
@@ -194,7 +195,7 @@ void Follower::align_if_ordered() {
   stat(model::kAlignmentOrder, &status);
   const seconds age(std::time(nullptr) - status.st_mtime);
   // The observers of the other nodes may not have begun yet.
-  if (peers.size() + 1 < context_.view.facts().nodes.size() && age < std::chrono::minutes(1))
+  if (peers.size() + 1 < context_.view.condition().compared_nodes && age < std::chrono::minutes(1))
     return;
   has_order_ = false;
   const bool replaces = read_text(model::kAlignmentOrder).starts_with(model::kReplacingOrder);
@@ -215,10 +216,11 @@ void Follower::end_run() {
                          sources == own ? " came back from the kept versions on "
                                         : base::cat(" followed from ", sources, " to "),
                          own));
-  // This starts and stops nothing. Without it, a failover would start the old unit.
-  if (run.has_units)
-    static_cast<void>(process::run({.argv = {"/bin/systemctl", "daemon-reload"}},
-                                   {.timeout = std::chrono::minutes(2)}));
+  for (const std::string& command : run.refreshes) {
+    if (!context_.queries.ask(
+            {base::split(command, " ") | std::ranges::to<std::vector<std::string>>(), {}}))
+      base::log(base::LogLevel::kWarning, "Cannot run ", command, ", ignoring");
+  }
 }
 
 void Follower::step(const std::function<void()>& work) {
@@ -262,6 +264,20 @@ void Follower::note_round(const std::set<std::string>& folders, std::set<std::st
   step([this] { read_events(); });
   // A person may replace such a file later.
   if (!replica_->recorder().is_looking()) tree_.forget_recent_writes();
+}
+
+void Follower::create_folders(const Profile& profile) {
+  const NodeFacts& facts = replica_->facts();
+  if (!facts.is_on || !facts.pause.empty()) return;
+  for (const auto& [path, file] : profile.needs.files) {
+    if (file.type == File::Type::kFolder && file.package.empty() && is_valid_key(path) &&
+        lies_in_any(path, "/var/cache /var/log") &&
+        !model::is_accepted(scope_.accepted, model::readiness_rule::kFileDiffers, path) &&
+        tree_.create_folder(path, file.owner))
+      tell_history(
+          base::cat("The folder ", path, " followed from ", profile.node, " to ", facts.name));
+  }
+  tree_.forget_mounts();
 }
 
 void Follower::amend(model::ReadinessReport& report) const {

@@ -22,6 +22,7 @@ class Follower {
     daemon::EventLoop& loop;
     ClusterView& view;
     Packages& packages;
+    Queries& queries;
     /// The files that the services have written since the last call.
     std::function<std::set<std::string>()> take_writes;
     /// amend() may now give another result.
@@ -37,6 +38,9 @@ class Follower {
   /// Call it in each round of the observer, with the folders that the services here name, and the
   /// files that they write.
   void note_round(const std::set<std::string>& folders, std::set<std::string> data);
+  /// Creates the folders for logs and caches that a service needs, and that this node lacks. Their
+  /// contents are not compared, so they would not follow.
+  void create_folders(const Profile& profile);
   void amend(model::ReadinessReport& report) const;
   /// See commands.h.
   std::string answer(std::string_view request);

@@ -68,25 +68,23 @@ base::Result<void> Installer::install_entry(std::size_t position,
                                             const Installation& installation) {
   const std::string& key = installation.key;
   const State& wanted = installation.version.state;
-  // userdel also deletes the user's group and memberships.
+  // The command that renames an account changes several entries.
   if (context_.tree.stamp(key) == wanted.digest) return {};
   if (context_.tree.stamp(key) != installation.present.stamp) return changed_meanwhile();
   const auto content =
       wanted.exists() ? staged_content(position, installation.version) : std::string();
   if (!content) return content.error();
+  const std::string former = former_key(context_.tables, key, *content, leaving_);
   const bool is_host = key.starts_with("host:");
   const auto commands =
       is_host ? std::vector<AccountCommand>()
               : plan_account(context_.tables, key,
-                             wanted.exists() ? std::optional(*content) : std::nullopt);
+                             wanted.exists() ? std::optional(*content) : std::nullopt, former);
   if (!commands) return commands.error();
-  const auto old = context_.tables.entries.find(key);
+  const auto old = context_.tables.entries.find(former.empty() ? key : former);
   base::Result<void> done;
-  if (old != context_.tables.entries.end()) done = context_.store.keep_entry(key, old->second);
-  if (const auto group = context_.tables.entries.find("group:" + key.substr(key.find(':') + 1));
-      done && !wanted.exists() && key.starts_with("user:") &&
-      group != context_.tables.entries.end())
-    done = context_.store.keep_entry(group->first, group->second);
+  if (old != context_.tables.entries.end())
+    done = context_.store.keep_entry(old->first, old->second);
   if (done && is_host)
     done = write_hosts(with_host(read_text(std::string(kHostsFile)), key, *content));
   for (const AccountCommand& each : *commands) {
@@ -208,6 +206,9 @@ void Installer::commit() {
 }
 
 void Installer::run(std::span<Installation> installations) {
+  for (const Installation& each : installations) {
+    if (!each.version.state.exists()) leaving_.insert(each.key);
+  }
   std::set<std::string> folders;
   for (std::size_t position = 0; position < installations.size(); ++position) {
     Installation& each = installations[position];

@@ -48,6 +48,7 @@ class Installer {
 
   Context context_;
   std::vector<Prepared> prepared_;
+  std::set<std::string> leaving_;  ///< the keys that this call deletes
 };
 
 }  // namespace systole::observer::follow

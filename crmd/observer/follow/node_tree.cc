@@ -149,6 +149,21 @@ std::optional<std::string> NodeTree::stamp(const std::string& key) {
   return stamp_of(status) + owners_.attributes_of(open_without_links(key, kReadFlags).get());
 }
 
+bool NodeTree::create_folder(const std::string& path, const std::string& owner) {
+  if (stamp(path) != "") return false;
+  const std::string above(folder_of(path));
+  const std::string name(name_of(path));
+  if (above != "/") create_folder(above, "root:root");
+  const process::UniqueFd folder = open_without_links(above, O_RDONLY | O_DIRECTORY);
+  if (mkdirat(folder.get(), name.c_str(), 0700) != 0) return false;
+  const State state{State::Kind::kFolder, "", owner.empty() ? "root:root" : owner,
+                    owner.empty() || owner == "root:root" ? 0755U : 0750U};
+  const process::UniqueFd made = open_without_links(path, O_RDONLY | O_DIRECTORY);
+  if (made && owners_.apply(state, folder.get(), name, made.get())) return true;
+  unlinkat(folder.get(), name.c_str(), AT_REMOVEDIR);
+  return false;
+}
+
 bool NodeTree::is_data(const std::string& key) {
   return !lies_in(key, "/etc") &&
          (recent_writes_.contains(key) || surroundings_.data.contains(key));

@@ -47,6 +47,9 @@ class NodeTree final : public Tree {
   /// Whether the kernel has refused to watch a folder since the last list of the empty key.
   bool lacks_watches() const { return lacks_watches_; }
 
+  /// Returns whether it was missing, and has been created.
+  bool create_folder(const std::string& path, const std::string& owner);
+
   std::vector<std::string> list(const std::string& key) override;
   std::optional<std::string> stamp(const std::string& key) override;
   bool is_data(const std::string& key) override;

@@ -29,7 +29,7 @@ void add_own_addresses(Words& words) {
   for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
     const std::string_view name = each->ifa_name;
     std::array<char, NI_MAXHOST> text{};
-    if (each->ifa_addr == nullptr || (each->ifa_flags & (IFF_LOOPBACK | IFF_POINTOPOINT)) != 0 ||
+    if (each->ifa_addr == nullptr || (each->ifa_flags & IFF_LOOPBACK) != 0 ||
         name.starts_with("docker") || name.starts_with("virbr") || name.starts_with("br-"))
       continue;
     if (getnameinfo(each->ifa_addr, sizeof(sockaddr_in6), text.data(), text.size(), nullptr, 0,

@@ -6,6 +6,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <array>
 #include <chrono>
 #include <filesystem>
 
@@ -19,6 +20,17 @@ namespace systole::observer::follow {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// What the system derives from files. None of these commands starts or stops anything.
+struct Derivation {
+  std::string_view sources;
+  std::string_view command;
+};
+constexpr std::array<Derivation, 3> kDerivations = {{
+    {"/etc/init.d /etc/systemd /usr/local/lib/systemd", "systemctl daemon-reload"},
+    {"/etc/ld.so.conf /etc/ld.so.conf.d /opt /usr/local/lib /usr/local/lib64", "ldconfig"},
+    {"/etc/ca-certificates.conf /usr/local/share/ca-certificates", "update-ca-certificates"},
+}};
 
 process::UniqueFd create_private(const std::string& path, int flags) {
   return process::UniqueFd(open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0600));
@@ -150,8 +162,9 @@ void Store::note(const Installation& done, const std::string& run) {
       {run, done.key, done.present.version, done.source, !done.version.state.exists()});
   if (run_.first_key.empty() || run_.first_key == folder_of(done.key)) run_.first_key = done.key;
   run_.sources.insert(done.source);
-  run_.has_units =
-      run_.has_units || lies_in_any(done.key, "/etc/systemd /etc/init.d /usr/local/lib/systemd");
+  for (const Derivation& each : kDerivations) {
+    if (lies_in_any(done.key, each.sources)) run_.refreshes.emplace(each.command);
+  }
   ++run_.count;
 }
 

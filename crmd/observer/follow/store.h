@@ -20,7 +20,7 @@ class Store {
     std::string first_key{};
     std::set<std::string> sources{};
     std::size_t count = 0;
-    bool has_units = false;
+    std::set<std::string> refreshes{};  ///< the commands that derive something from these files
   };
 
   /// `folder` is Systole's in /var/lib. `ledger` outlives this.

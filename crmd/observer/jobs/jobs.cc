@@ -16,7 +16,9 @@
 #include "crmd/observer/jobs/core/job_files.h"
 #include "crmd/observer/jobs/gate_server.h"
 #include "crmd/observer/jobs/job_survey.h"
+#include "crmd/survey/core/gap.h"
 #include "crmd/survey/core/paths.h"
+#include "crmd/survey/node/disk.h"
 #include "lib/base/log.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -110,8 +112,12 @@ class Jobs::Keeper {
     tick_ = loop_.call_after({}, [this] { tick(); });
   }
 
-  void refresh() { survey_.forget(); }
-  void add_findings(const std::vector<Service>& services, model::ReadinessFindings& findings);
+  void refresh() {
+    survey_.forget();
+    assignments_.expire();
+  }
+  std::set<std::string> programs();
+  void add_findings(const std::vector<Service>& services, model::ReadinessReport& report);
 
  private:
   bool update() { return agreement_ && assignments_.update(own_node_); }
@@ -360,8 +366,27 @@ model::ReadinessFinding Jobs::Keeper::unassigned(const JobFacts& job,
               base::shell_quote(job.name))};
 }
 
+std::set<std::string> Jobs::Keeper::programs() {
+  std::set<std::string> paths;
+  for (const auto& each : auto(assignments_.jobs())) {
+    for (const std::string& path : paths_in_text(survey_.examine(each.first).text)) {
+      const bool is_private = lies_in(path, "/root") || !home_of(path).empty();
+      struct stat status {};
+      if (!is_private || Disk({}).resolve(path).place != Disk::Place::kOwn ||
+          lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode))
+        continue;
+      const std::string_view ending =
+          std::string_view(path).substr(std::min(path.rfind('.'), path.size()));
+      if ((status.st_mode & S_IXUSR) != 0 ||
+          std::ranges::contains(base::split(".cnf .conf .env .php .pl .py .sh", " "), ending))
+        paths.insert(path);
+    }
+  }
+  return paths;
+}
+
 void Jobs::Keeper::add_findings(const std::vector<Service>& services,
-                                model::ReadinessFindings& findings) {
+                                model::ReadinessReport& report) {
   keep_gates();
   if (!update()) return;
   model::ReadinessFindings found;
@@ -379,13 +404,17 @@ void Jobs::Keeper::add_findings(const std::vector<Service>& services,
     model::ReadinessFinding finding = facts ? unassigned(*facts, marks) : model::ReadinessFinding();
     if (finding.text.empty()) continue;
     const auto since = unassigned_since_[job] = before.emplace(job, now).first->second;
-    if (now - since >= kGraceOfNewJob) found.push_back(std::move(finding));
+    if (now - since >= kGraceOfNewJob) {
+      found.push_back(std::move(finding));
+    } else if (!model::is_accepted(assignments_.accepted(), finding.rule, job)) {
+      add_gap(cat("the new job ", job, " belongs to no service"), report);
+    }
   }
   std::erase_if(found, [&](const model::ReadinessFinding& each) {
     return model::is_accepted(assignments_.accepted(), each.rule, each.subject);
   });
   found.resize(std::min(found.size(), kMostJobFindings));
-  findings.append_range(found);
+  report.of_node.append_range(found);
 }
 
 Jobs::Jobs(daemon::EventLoop& loop) {
@@ -399,7 +428,11 @@ void Jobs::refresh() {
 }
 
 void Jobs::add_findings(const std::vector<Service>& services, model::ReadinessReport& report) {
-  if (keeper_) keeper_->add_findings(services, report.of_node);
+  if (keeper_) keeper_->add_findings(services, report);
+}
+
+std::set<std::string> Jobs::programs() {
+  return keeper_ ? keeper_->programs() : std::set<std::string>();
 }
 
 }  // namespace systole::observer

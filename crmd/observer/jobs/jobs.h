@@ -1,6 +1,8 @@
 #pragma once
 
 #include <memory>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "crmd/survey/core/service.h"
@@ -19,6 +21,9 @@ class Jobs {
 
   /// Forgets the cached answers.
   void refresh();
+  /// The scripts and settings that the jobs of services name in home directories and other places
+  /// of a person's choice.
+  std::set<std::string> programs();
   /// Adds the jobs that have failed, and those of this node that belong to no service.
   void add_findings(const std::vector<Service>& services, model::ReadinessReport& report);
 

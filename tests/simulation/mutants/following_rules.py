@@ -18,7 +18,7 @@ def never(name: str, file: str, condition: str) -> Mutant:
 FOLLOWING_MUTANTS = [
     bug("later-change-wins", "verdict", "return one.replaces(other);", "return BUG ? one.made > other.made : one.replaces(other);"),
     bug("found-file-spreads", "verdict", "return one.id != 0 && !one.has(kFound) &&", "return one.id != 0 && (BUG || !one.has(kFound)) &&"),
-    never("restored-file-spreads", "recorder", "is_older(seen, row.own)"),
+    bug("restored-file-spreads", "recorder", "batch_.flags |= kOlder;", "if (!BUG) batch_.flags |= kOlder;"),
     bug("edit-of-restored-file-spreads", "recorder", "if (!version.has(kOlder)) add", "if (BUG || !version.has(kOlder)) add"),
     never("suspect-change-spreads", "verdict", "change.has(kSuspect)"),
     never("deletion-of-package-file-spreads", "verdict", "!change.state.exists() && change.has(kOwned)"),
@@ -31,5 +31,5 @@ FOLLOWING_MUTANTS = [
     bug("equal-changes-stay-rivals", "recorder", "add_ancestors(own, other, row);", "if (!BUG) add_ancestors(own, other, row);"),
     bug("absent-nodes-version-is-forgotten", "recorder", "|| std::ranges::any_of(row.peers, has_it))",
         "|| (!BUG && std::ranges::any_of(row.peers, has_it)))"),
-    bug("deletions-of-a-restore-spread", "recorder", "version.flags |= batch_.flags & kOlder;", "if (!BUG) version.flags |= batch_.flags & kOlder;"),
+    bug("account-is-its-own-folder", "findings", "above == each", "(!BUG && above == each)"),
 ]

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "crmd/survey/core/gap.h"
 #include "crmd/survey/core/paths.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -24,7 +25,7 @@ struct Wording {
 };
 
 /// In the order of Reason.
-constexpr std::array<Wording, 21> kWordings = {{
+constexpr std::array<Wording, 22> kWordings = {{
     {"equal", "is equal"},
     {"alike", "differs only as it should"},
     {"data", "is written by a service, so it does not follow"},
@@ -45,6 +46,9 @@ constexpr std::array<Wording, 21> kWordings = {{
     {"restless", "is changed back and forth, last on $S, so it no longer follows to $T"},
     {"suspect",
      "was changed on $S just before a service failed there, so it does not follow to $T"},
+    {"own_key",
+     "is a private file of $T that was replaced on $S, so it may be a key that each node needs for "
+     "itself"},
     {"older",
      "may have been restored on $S, because it is older than before or on another disk, so it does "
      "not follow to $T"},
@@ -79,7 +83,7 @@ std::vector<Differences::const_iterator> reported_keys(const Replica& replica, b
         (!is_standby && verdict.reason != Reason::kBlocked))
       continue;
     const auto above = all.find(std::string(folder_of(each->first)));
-    if (above == all.end() || above->second.verdict.reason != verdict.reason ||
+    if (above == all.end() || above == each || above->second.verdict.reason != verdict.reason ||
         above->second.verdict.advised() != verdict.advised())
       keys.push_back(each);
   }
@@ -194,13 +198,6 @@ void amend_report(const Replica& replica, bool is_standby, Now now,
   }
   if (!gap.empty()) add_gap(gap, report);
   add_findings(replica, is_standby, now, report);
-}
-
-void add_gap(const std::string& reason, model::ReadinessReport& report) {
-  for (model::ServiceReadiness& service : report.services) {
-    service.is_complete = false;
-    if (service.gap.empty()) service.gap = reason;
-  }
 }
 
 }  // namespace systole::observer::follow

@@ -26,7 +26,4 @@ std::string describe(const std::string& key, const Verdict& verdict);
 /// service could fail over to this node.
 void amend_report(const Replica& replica, bool is_standby, Now now, model::ReadinessReport& report);
 
-/// Makes the standbys of all services unknown, unless they have a finding.
-void add_gap(const std::string& reason, model::ReadinessReport& report);
-
 }  // namespace systole::observer::follow

@@ -46,7 +46,7 @@ void add_ancestors(Version& version, const Version& other, const Ledger::Row& ro
 
 /// A restore keeps the times of the files. An edit or a deployment gives them later ones.
 bool is_older(const Entry& seen, const Entry& before) {
-  if (before.version.id == 0) return false;
+  if (before.version.id == 0 || seen.version.state == before.version.state) return false;
   const State::Kind kind = seen.version.state.kind;
   return (!before.volume.empty() && seen.volume != before.volume) ||
          ((kind == State::Kind::kFile || kind == State::Kind::kLink) &&
@@ -213,6 +213,11 @@ void Recorder::record_batch(Now now) {
   std::vector<std::string>& keys = batch_.present.empty() ? batch_.gone : batch_.present;
   const std::size_t rest = keys.size() - std::min(keys.size(), kKeysInOneStep);
   std::vector<std::optional<Entry>> seen = context_.tree.look(std::span(keys).subspan(rest));
+  // One older file holds the others back too, or the other nodes would get half of a release.
+  for (std::size_t i = 0; i < seen.size(); ++i) {
+    if (seen[i] && is_older(*seen[i], context_.ledger.find(keys[rest + i]).own))
+      batch_.flags |= kOlder;
+  }
   for (std::size_t i = 0; i < seen.size(); ++i) {
     if (seen[i] && covers(keys[rest + i])) record(keys[rest + i], *std::move(seen[i]), now);
   }
@@ -246,17 +251,13 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
     return;
   }
   if (!version.state.exists()) {
-    version.modified = now.wall;
+    // The same file may be moved back.
+    version.modified = before.modified;
     if (!before.package.empty()) version.package = before.package;
     // The package has dropped the file, or was removed.
     if (before.has(kOwned) && !version.has(kOwned)) version.flags |= kDefault;
-    version.flags |= batch_.flags & kOlder;
   }
-  if (is_older(seen, row.own)) {
-    batch_.flags |= kOlder;
-    version.flags |= kOlder;
-  }
-  version.flags |= batch_.flags & kSuspect;
+  version.flags |= batch_.flags;
   version = successor(row, std::move(version), now);
   if (batch_.restless.contains(key)) version.unrest += 2;
   put(key, seen);
@@ -290,7 +291,6 @@ void Recorder::insist(std::span<const std::string> keys, Now now) {
       const Ledger::Row row = context_.ledger.find(key);
       Version& version = seen->version;
       version.flags = (version.flags & ~kOlder) | kForced;
-      if (!version.state.exists()) version.modified = now.wall;
       version = successor(row, std::move(version), now);
       version.unrest = 0;
       for (const auto& peer : row.peers) add_ancestors(version, peer.second, row);

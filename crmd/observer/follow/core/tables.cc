@@ -125,8 +125,19 @@ std::string without_hash(std::string_view content) {
   return base::join(fields, ":");
 }
 
+std::string former_key(const Tables& tables, const std::string& key, const std::string& content,
+                       const std::set<std::string>& leaving) {
+  const bool is_user = key.starts_with("user:");
+  if ((!is_user && !key.starts_with("group:")) || tables.entries.contains(key)) return "";
+  const std::string holder =
+      holder_of(is_user ? tables.user_ids : tables.group_ids, fields_of(content, 1)[0]);
+  const std::string former = (is_user ? "user:" : "group:") + holder;
+  return leaving.contains(former) ? former : "";
+}
+
 base::Result<Commands> plan_account(const Tables& tables, const std::string& key,
-                                    const std::optional<std::string>& content) {
+                                    const std::optional<std::string>& content,
+                                    const std::string& former) {
   const Fields parts = fields_of(key, 3);
   const std::string& name = parts[1];
   if (content && content->contains('\n')) return {base::Errc::kProtocol, "the entry is invalid"};
@@ -135,7 +146,22 @@ base::Result<Commands> plan_account(const Tables& tables, const std::string& key
       return {base::Errc::kNotFound, "the node lacks the group or the account"};
     return Commands{{{"gpasswd", content ? "-a" : "-d", parts[2], name}}};
   }
-  if (!content) return Commands{{{parts[0] + "del", "--", name}}};
+  if (!content) {
+    Commands commands = {{{parts[0] + "del", "--", name}}};
+    // userdel also deletes the group of that name, which follows by itself if it has gone too.
+    if (const auto group = tables.entries.find("group:" + name);
+        parts[0] == "user" && group != tables.entries.end())
+      commands.push_back({{"groupadd", "--force", "-g", group->second, "--", name}});
+    return commands;
+  }
+  if (!former.empty()) {
+    const bool is_user = parts[0] == "user";
+    Commands commands = {
+        {{parts[0] + "mod", is_user ? "-l" : "-n", name, "--", fields_of(former, 2)[1]}}};
+    Tables renamed{.user_ids = {{name, fields_of(*content, 1)[0]}}};
+    if (is_user) commands.append_range(*plan_user(renamed, name, fields_of(*content, kUserFields)));
+    return commands;
+  }
   if (parts[0] == "user") return plan_user(tables, name, fields_of(*content, kUserFields));
   if (auto fits = check_id(tables.group_ids, "group", name, *content); !fits) return fits.error();
   return Commands{{{"groupadd", "-g", *content, "--", name}}};

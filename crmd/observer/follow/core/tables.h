@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,11 +46,17 @@ struct AccountCommand {
   std::string input{};
 };
 
+/// The key among `leaving` whose account has the id in `content`, and so is being renamed; or an
+/// empty text.
+std::string former_key(const Tables& tables, const std::string& key, const std::string& content,
+                       const std::set<std::string>& leaving);
+
 /// The commands that give an account's key this content, or delete it. Errors: kNotFound for a
 /// membership in a group that the node lacks; kExists for ids that do not fit, with "; run: " and
 /// the repair at the end of the message.
 base::Result<std::vector<AccountCommand>> plan_account(const Tables& tables, const std::string& key,
-                                                       const std::optional<std::string>& content);
+                                                       const std::optional<std::string>& content,
+                                                       const std::string& former = "");
 
 /// Version::system_owner for a State::owner. It leaves out root and people.
 std::string describe_system_owner(const Tables& tables, std::string_view owner);

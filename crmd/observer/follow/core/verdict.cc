@@ -56,11 +56,22 @@ bool are_alike(const Version& one, const Version& other) {
          one.state.owner == other.state.owner && one.state.mode == other.state.mode;
 }
 
+/// An agent or a tunnel is set up on one node after the other, with another key on each.
+bool replaces_own_key(Side source, Side target) {
+  const auto is_private = [](const State& state) {
+    return state.kind == State::Kind::kFile && (state.mode & 0477U) == 0400;
+  };
+  return is_private(source.version.state) && is_private(target.version.state) &&
+         source.version.state.digest != target.version.state.digest && target.node.serves &&
+         target.version.author == target.node.name;
+}
+
 Reason judge_change(Side source, Side target, bool is_behaviour) {
   const Version& change = source.version;
   if (!change.state.exists() && change.has(kOwned)) return Reason::kPackageFileDeleted;
   if (change.has(kOlder)) return Reason::kOlder;
   if (change.has(kSuspect)) return Reason::kSuspect;
+  if (replaces_own_key(source, target)) return Reason::kOwnKey;
   if (change.unrest > kMostUnrest) return Reason::kRestless;
   if (names_own_node(source, target)) return Reason::kNamesNode;
   if (change.size > kLargestFollowing) return Reason::kLarge;
@@ -71,18 +82,23 @@ Reason judge_change(Side source, Side target, bool is_behaviour) {
   return Reason::kFollows;
 }
 
+/// The state of such a node is the one that is known to work.
+bool serves_alone(Side one, Side other) {
+  return one.node.serves && !other.node.serves;
+}
+
 /// Neither version is newer. `first` has the key.
 Verdict judge_rivals(Side first, Side second) {
   if (first.version.has(kOlder) != second.version.has(kOlder)) {
-    const bool is_first = first.version.has(kOlder);
-    return {Reason::kOlder, (is_first ? first : second).node.name,
-            (is_first ? second : first).node.name, false};
+    const Side older = first.version.has(kOlder) ? first : second;
+    const Side other = first.version.has(kOlder) ? second : first;
+    return {Reason::kOlder, older.node.name, other.node.name, serves_alone(older, other)};
   }
   const auto has_past = [](const Version& each) { return each.id != 0 && !each.has(kFound); };
   const bool is_conflict = has_past(first.version) && has_past(second.version);
   const bool is_only = !second.version.state.exists();
   // A deletion is the harder mistake to notice, so the advice after a conflict keeps the file.
-  const bool advises_second = second.node.serves && !first.node.serves && !(is_conflict && is_only);
+  const bool advises_second = serves_alone(second, first) && !(is_conflict && is_only);
   return {is_conflict ? Reason::kConflict : Reason::kNeverAgreed,
           first.node.name,
           second.node.name,
@@ -113,7 +129,8 @@ Verdict judge_in_order(Side source, Side target, bool is_change, bool is_behavio
   if (!is_change && one.has(kDefault) && other.has(kDefault)) return with(Reason::kOfPackage);
   if (!is_change) return judge_rivals(source, target);
   const Reason reason = judge_change(source, target, is_behaviour);
-  verdict.advises_source = reason < Reason::kSuspect;
+  verdict.advises_source =
+      reason < Reason::kSuspect || (reason == Reason::kOlder && serves_alone(source, target));
   const NodeFacts& paused = source.node.pause.empty() ? target.node : source.node;
   return with(reason, reason == Reason::kPaused ? base::cat(paused.name, " ", paused.pause) : "");
 }
@@ -142,9 +159,11 @@ bool aligns(Side model, Side other, const Verdict& verdict, Alignment alignment)
     return false;
   if (alignment == Alignment::kFill)
     return wanted.state.exists() && !are_generated && (present.id == 0 || present.has(kDefault));
-  // Another application may live on the other node.
+  // A file that a person has made there may be another application's, or the node's own key.
+  const bool is_file =
+      present.state.kind == State::Kind::kFile || present.state.kind == State::Kind::kLink;
   return !present.state.exists() || present.has(kDefault) ||
-         (wanted.state.exists() && !wanted.has(kDefault));
+         (!is_file && wanted.state.kind == present.state.kind);
 }
 
 }  // namespace systole::observer::follow

@@ -43,6 +43,7 @@ enum class Reason : std::uint8_t {
   kNamesNode,
   kRestless,
   kSuspect,
+  kOwnKey,
   kOlder,
   kPackageFileDeleted,
   kNeverAgreed,
@@ -74,7 +75,7 @@ Verdict judge(Side one, Side other, bool is_behaviour, UnixTime now);
 /// How far a node may be made like the one that has run a new service.
 enum class Alignment : std::uint8_t {
   kFill,     ///< it gets what it lacks, or has only as a package has made it
-  kReplace,  ///< it is new, so it also loses its own versions
+  kReplace,  ///< it is new, so it also gets the accounts, and loses what packages have made
 };
 
 /// Whether `model` replaces a version on which the nodes have never agreed.

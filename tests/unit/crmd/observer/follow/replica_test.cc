@@ -106,6 +106,36 @@ TEST_F(Following, DifferenceThatANodeHasJustChangedAgain_IsNotReported) {
   EXPECT_THAT(one.replica->choose({}), IsEmpty());
 }
 
+TEST_F(Following, ConflictOfAnAccount_IsReported) {
+  start();
+  one.write("user:eve", "1003");
+  two.write("user:eve", "1002");
+  world.run(2min);
+  const model::ReadinessFindings findings = report().of_node;
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].rule, "account-differs");
+  EXPECT_EQ(findings[0].repair, "systole files keep --from node1 user:eve");
+}
+
+TEST_F(Following, FileThatIsMovedAwayAndBack_Follows) {
+  start();
+  const File file = one.disk.files[kConf];
+  one.write(kConf, "");
+  world.run(5min);
+  one.put_back(kConf, file);
+  world.run(1min);
+  EXPECT_EQ(two.content(kConf), "first");
+}
+
+TEST_F(Following, KeyOfTheSecondNode_DoesNotReplaceThatOfTheFirst) {
+  start();
+  one.write("/etc/agent.key", "of node1");
+  world.run(2min);
+  two.write("/etc/agent.key", "of node2");
+  expect_held("/etc/agent.key", Reason::kOwnKey, "node1");
+  EXPECT_EQ(one.content("/etc/agent.key"), "of node1");
+}
+
 TEST_F(Following, SameChangeOnBothNodes_IsAnAgreement) {
   start();
   on_both(kConf, "by Ansible");
@@ -226,6 +256,9 @@ TEST_F(Following, FilesFromABackup_DoNotSpread_NorDoItsDeletions) {
   world.run(1min);
   one.put_back(kConf, backup);
   one.put_back("/etc/new", {});
+  // On the serving node, this is more likely a rollback.
+  expect_held(kConf, Reason::kOlder, "node1");
+  one.change([](NodeFacts& facts) { facts.serves = false; });
   expect_held(kConf, Reason::kOlder, "node2");
   expect_held("/etc/new", Reason::kOlder, "node2");
 }
@@ -304,6 +337,9 @@ TEST_F(Following, FolderThatReturnsFromAMirror_IsNotDeleted) {
 
 TEST_F(Following, Alignment_MakesTheNewNodeLikeTheOld_ButSparesWhatIsItsOwn) {
   one.write(kConf, "tuned");
+  two.write(kConf, "shipped", {.flags = Version::kDefault});
+  one.write("/etc/vpn.key", "one");
+  two.write("/etc/vpn.key", "two");
   one.write("/opt/app/main", "program");
   one.write("/etc/sudoers", "old rules");
   one.write("/etc/other.conf", "shipped", {.flags = Version::kDefault});
@@ -313,10 +349,10 @@ TEST_F(Following, Alignment_MakesTheNewNodeLikeTheOld_ButSparesWhatIsItsOwn) {
   start();
   one.replica->align(Alignment::kFill, world.now);
   world.run(1s);
-  EXPECT_THAT(two.installed, ElementsAre("/opt/app", "/opt/app/main"));
+  EXPECT_THAT(two.installed, ElementsAre("/opt/app", kConf, "/opt/app/main"));
   one.replica->align(Alignment::kReplace, world.now);
   world.run(1s);
-  EXPECT_THAT(two.installed, ElementsAre("/opt/app", "/opt/app/main", kConf, "/etc/default-site"));
+  EXPECT_THAT(two.installed, ElementsAre("/opt/app", kConf, "/opt/app/main", "/etc/default-site"));
   EXPECT_THAT(one.installed, IsEmpty());
 }
 

@@ -30,7 +30,7 @@ void Node::write(const std::string& key, const std::string& text, const Version&
   for (const std::string& each : text == kFolder ? std::vector<std::string>() : list(key))
     write(each, "");
   const std::string above(folder_of(key));
-  if (!text.empty() && above != "/" && content(above) != kFolder)
+  if (!text.empty() && above != "/" && above != key && content(above) != kFolder)
     write(above, std::string(kFolder));
   world_.edits[key].emplace(content(key), text);
   // A restore that is edited before it has lasted is one edit.
@@ -76,7 +76,8 @@ Reason Node::reason(const std::string& key) const {
 std::vector<std::string> Node::list(const std::string& key) {
   std::vector<std::string> keys;
   for (const auto& each : disk.files) {
-    if (folder_of(each.first) == (key.empty() ? "/" : key)) keys.push_back(each.first);
+    if (folder_of(each.first) == (key.empty() ? "/" : key) && each.first != key)
+      keys.push_back(each.first);
   }
   return keys;
 }
@@ -98,7 +99,8 @@ std::vector<std::optional<Entry>> Node::look(std::span<const std::string> keys) 
       entry.version.state.kind = State::Kind::kFolder;
     } else {
       entry.version = file->second.traits;
-      entry.version.state = {State::Kind::kFile, file->second.content.substr(0, 40)};
+      entry.version.state = {State::Kind::kFile, file->second.content.substr(0, 40), "",
+                             key.ends_with("key") ? 0600U : 0644U};
       entry.version.size = std::ssize(file->second.content);
       entry.version.modified = file->second.modified;
     }
@@ -121,7 +123,8 @@ base::Result<void> Node::stage(std::size_t position, std::int64_t offset, std::s
 base::Result<void> Node::check(const Installation& installation, const std::string& text) {
   const std::string& key = installation.key;
   if (stamp(key) != installation.present.stamp) return {base::Errc::kBusy, "changed"};
-  if (const std::string above(folder_of(key)); above != "/" && content(above) != kFolder)
+  if (const std::string above(folder_of(key));
+      above != "/" && above != key && content(above) != kFolder)
     return {base::Errc::kIo, "no folder"};
   if (text != kFolder && !list(key).empty())
     return {text.empty() ? base::Errc::kNotFound : base::Errc::kExists, "not empty"};
