@@ -14,6 +14,13 @@ std::optional<std::string_view> follow_setting(xml::Element configuration) {
                           model::kFollowProperty);
 }
 
+void refresh_all(Nodes& nodes) {
+  nodes.ask([](machines::Machine& each) {
+    refresh_observers({&each});
+    return base::Result<void>();
+  });
+}
+
 }  // namespace
 
 bool changes_follow(xml::Element configuration) {
@@ -21,6 +28,7 @@ bool changes_follow(xml::Element configuration) {
 }
 
 void Following::add(xml::Element configuration, const Difference& difference, EditReview& review) {
+  changes_jobs_ = changes_jobs_ || difference.before.jobs != difference.after.jobs;
   if (model_ || difference.is_removal() || difference.before.form != Service::Form::kAbsent ||
       !review.nodes().is_local())
     return;
@@ -34,6 +42,13 @@ void Following::edit(xml::Element configuration) const {
 }
 
 void Following::add_steps(change::Plan& plan, EditReview& review) const {
+  // The status would go on reporting a job that has got a service.
+  if (changes_jobs_) {
+    plan.steps[Phase::kAfterCommit].push_back(machines::passive_step([&review] {
+      refresh_all(review.nodes());
+      return base::Result<void>();
+    }));
+  }
   if (!model_ || !changes_follow(plan.configuration.root())) return;
   const auto cluster = review.nodes().cluster();
   const auto model = !cluster          ? cluster.error()
@@ -43,22 +58,22 @@ void Following::add_steps(change::Plan& plan, EditReview& review) const {
   machines::Machine& node = **model;
   if (is_first_) {
     plan.warnings.push_back(base::cat(
-        "The other nodes get the files of ", node.name(),
-        " in /etc, /usr/local, /opt, /srv and /var/www, and its accounts of people; they keep what "
-        "is replaced. From then on, changes follow between the nodes. To prevent both, first run: "
+        "The other nodes get the accounts of people from ", node.name(),
+        ", and its files in /etc, /usr/local, /opt, /srv and /var/www, unless a person has edited "
+        "them there. From then on, changes follow between the nodes. To prevent both, first run: "
         "systole set cluster ",
         model::kFollowProperty, "=false"));
   }
   const std::string order(is_first_ ? model::kReplacingOrder : "fill");
-  plan.steps[Phase::kAfterCommit].push_back({.run = [&node, &review, order] {
-    const base::Result<void> done =
-        node.write({.path = model::kAlignmentOrder, .mode = 0600}, order);
-    review.nodes().ask([](machines::Machine& each) {
-      refresh_observers({&each});
-      return base::Result<void>();
-    });
+  const auto align = [&node, &review, order] {
+    base::Result<void> done = node.write({.path = model::kAlignmentOrder, .mode = 0600}, order);
+    refresh_all(review.nodes());
+    // The next service may need the accounts.
+    if (done && order == model::kReplacingOrder)
+      done = node.execute({{observer::program_path(), "await-alignment"}});
     return done;
-  }});
+  };
+  plan.steps[Phase::kAfterCommit].push_back({.run = align});
 }
 
 }  // namespace systole::crmd::services

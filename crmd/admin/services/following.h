@@ -28,6 +28,7 @@ class Following {
  private:
   std::optional<std::string> model_;  ///< a node; empty for this one
   bool is_first_ = false;
+  bool changes_jobs_ = false;
 };
 
 }  // namespace systole::crmd::services

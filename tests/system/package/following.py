@@ -20,7 +20,7 @@ SECRET = "the-password-of-the-shop"
 OLD_SERVER = """
 useradd -m -G adm -p "$(openssl passwd -6 first)" ann
 mkdir -p /opt/shop/1/cache && echo one >/opt/shop/1/index && ln -s 1 /opt/shop/current && chown -R ann: /opt/shop
-useradd --system shop && chown shop: /opt/shop/1/cache
+useradd cid && useradd --system shop && chown shop: /opt/shop/1/cache
 echo '# tuned' >>/etc/nginx/nginx.conf
 """
 CHANGES = f"""
@@ -28,11 +28,12 @@ install -D -m 640 -g adm /dev/null /etc/shop/secret && echo {SECRET} >/etc/shop/
 cp -a /opt/shop/1 /opt/shop/2 && head -c 5M /dev/urandom >"/opt/shop/2/a b,%" && ln -sfn 2 /opt/shop/current && rm -r /opt/shop/1
 cp /bin/true /usr/local/bin/probe && setcap cap_net_raw+p /usr/local/bin/probe
 useradd -m -G adm -p "$(openssl passwd -6 first)" ben && usermod --lock ann && echo '192.0.2.9 store' >>/etc/hosts
+cp $(readlink -f /usr/lib/*/libz.so.1) /usr/local/lib && ldconfig && usermod -l cyd cid && groupmod -n cyd cid
 install -D -o ben /etc/hostname /home/ben/.ssh/authorized_keys
 """
 STATE = """cd /; find opt/shop etc/shop usr/local/bin home/*/.ssh -printf '%p %y %u:%g %m %l\\n' 2>&1 | sort
 find opt/shop etc/shop etc/nginx -type f -exec md5sum {} + 2>&1 | sort; getfacl etc/shop/secret; getcap usr/local/bin/probe
-getent shadow ann ben; getent passwd ann ben; id ann; id ben; getent hosts store; true"""
+getent shadow ann ben; getent passwd ann ben; id ann; id ben; getent hosts store; id cyd; id cid; ldconfig -p | grep local; true"""
 
 
 def await_alike(site: rack.Rack) -> None:
@@ -72,6 +73,7 @@ def mistakes_stay(site: rack.Rack) -> None:
     first.run("rm /etc/nginx/mime.types && echo '# strict' >>/etc/nftables.conf && rm -r /opt/shop/2 && userdel ben")
     for node in site.nodes:
         node.run(f"echo {node.number} >/etc/shop/limit")
+    first.run("systemctl start nftables")
     wanted = {"/etc/nginx/mime.types", "/etc/nftables.conf", "/etc/shop/limit"}
     site.wait(lambda: wanted <= set(repairs(site)), "the status reports the mistakes", 150)
     assert not second.succeeds("grep strict /etc/nftables.conf")
@@ -82,7 +84,7 @@ def mistakes_stay(site: rack.Rack) -> None:
     examples.follow("following.md#restore", first.output)
     expect_exit(second, "systole files restore user:ben --yes", 0)
     await_alike(site)
-    second.run("grep one /opt/shop/current/index && id ben | grep adm && grep strict /etc/nftables.conf")
+    second.run("grep one /opt/shop/current/index && id ben | grep adm && grep strict /etc/nftables.conf && systemctl is-active nftables")
 
 
 def failure_keeps_the_change(site: rack.Rack) -> None:

@@ -16,6 +16,55 @@ using base::cat;
 
 constexpr std::size_t kMostShown = 40;
 
+/// A unit that puts settings of the machine itself into effect. A copy alone would leave the other
+/// node with its old firewall until its next boot.
+struct Loader {
+  std::string_view unit;
+  std::string_view prefixes;  ///< of its files
+};
+constexpr std::array<Loader, 7> kLoaders = {{
+    {"nftables.service", "/etc/nftables"},
+    {"netfilter-persistent.service", "/etc/iptables"},
+    {"ufw.service", "/etc/ufw /etc/default/ufw"},
+    {"firewalld.service", "/etc/firewalld"},
+    {"systemd-modules-load.service", "/etc/modules"},
+    {"systemd-sysctl.service", "/etc/sysctl."},
+    {"ssh.service", "/etc/ssh/sshd_config"},
+}};
+
+/// Those that load one of the keys, and that are in use on the source.
+std::vector<std::string> loaders_of(machines::Machine& source, const std::set<std::string>& keys) {
+  std::vector<std::string> units;
+  for (const Loader& loader : kLoaders) {
+    const auto is_its = [&](const std::string& key) {
+      return key.ends_with(cat(".wants/", loader.unit)) ||
+             std::ranges::any_of(base::split(loader.prefixes, " "),
+                                 [&](std::string_view each) { return key.starts_with(each); });
+    };
+    const std::string unit(loader.unit);
+    if (std::ranges::any_of(keys, is_its) && machines::is_active(source, unit).value_or(false))
+      units.push_back(unit);
+  }
+  return units;
+}
+
+base::Result<void> load_on_others(Followers& followers, const std::string& source,
+                                  const std::vector<std::string>& units, machines::Runner& runner) {
+  std::vector<std::string> missing;
+  const auto answers = followers.ask_all({"list"}, missing);
+  if (!answers) return answers.error();
+  for (const Followers::Answer& each : *answers) {
+    for (const std::string& unit : each.node == source ? std::vector<std::string>() : units) {
+      runner.say(cat("Loading the settings of ", unit, " on ", each.node, "."));
+      const auto node = followers.session(each.node);
+      auto done =
+          node ? (*node)->execute({{"systemctl", "reload-or-restart", unit}}) : node.error();
+      if (!done) return done;
+    }
+  }
+  return {};
+}
+
 void show(machines::Runner& runner, const std::vector<std::string>& lines) {
   for (const std::string& line : std::span(lines).first(std::min(lines.size(), kMostShown)))
     runner.say("  " + base::printable(line));
@@ -69,7 +118,8 @@ base::Result<void> await_copies(Followers& followers, const std::set<std::string
       runner.say(base::printable(row[5]) + ".");
     }
     runner.say(
-        "Each node keeps what was replaced; see systole files history. No service was reloaded.");
+        "Each node keeps what was replaced; see systole files history. No application was "
+        "reloaded.");
     return {};
   }
 }
@@ -98,10 +148,13 @@ base::Result<int> keep_versions(cli::Call& call, Followers& followers, const Wor
   std::ranges::stable_partition(lines, [](const auto& line) { return line.starts_with('d'); });
   runner.say(cat("The other nodes become like ", *node, ":"));
   show(runner, lines);
+  const std::vector<std::string> loaders = loaders_of(**followers.session(*node), all);
+  for (const std::string& unit : loaders) runner.say("  reload  " + unit);
   if (call.has(change::kDryRun)) return runner.finish() + 2;
   base::Result<void> done = confirm_unless_yes(call, "Change them there?");
   if (done) done = send_keys(followers, *node, all);
   if (done) done = await_copies(followers, all, runner);
+  if (done && !loaders.empty()) done = load_on_others(followers, *node, loaders, runner);
   return done ? base::Result<int>(runner.finish()) : done.error();
 }
 

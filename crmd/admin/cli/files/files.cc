@@ -19,7 +19,7 @@ constexpr std::string_view kFilesHelp =
     "\n"
     "Example:\n"
     "  Has my edit reached the other node?\n"
-    "    systole files\n"
+    "    systole files list\n"
     "\n"
     "Exit status: 0 success, 2 a difference needs a decision or --dry-run has found changes.\n"
     "Failures of the command have codes from 64 up.";

@@ -29,9 +29,9 @@ class Followers {
   /// sentence for each other node.
   base::Result<std::vector<Answer>> ask_all(const Words& words, std::vector<std::string>& missing);
 
- private:
   base::Result<machines::Machine*> session(const std::string& node);
 
+ private:
   machines::RunningCluster& cluster_;
 };
 

@@ -39,7 +39,7 @@ observer::Inventory inventory_of(const Host& host, const Host& source) {
 
 machines::JobResult fake_observer(const Process& process) {
   if (process.host.memory.contains("no observer")) return exited(127);
-  if (process.has("refresh")) return printed();
+  if (process.has("refresh") || process.has("await-alignment")) return printed();
   if (process.has("defaults")) {
     std::string paths;
     for (const std::string_view path : base::split(process.input, "\n")) {

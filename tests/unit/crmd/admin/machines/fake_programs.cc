@@ -186,6 +186,8 @@ Programs all_programs() {
                   {"grep", fake_grep},
                   {"sh", fake_sh}};
   all["getent"] = [](const Process& process) { return printed(process.host.recall("passwd")); };
+  // The fake machines have no jobs to propose.
+  all["systole-job"] = [](const Process&) { return printed(); };
   all["systole-observer"] = fake_observer;
   all["getcap"] = [](const Process& process) {
     const std::string& path = process.argv.back();
