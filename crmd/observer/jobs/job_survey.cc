@@ -123,6 +123,13 @@ std::set<std::string> JobSurvey::list() {
   return jobs;
 }
 
+bool JobSurvey::is_cron_stopped() {
+  const auto states =
+      queries_.ask({{"systemctl", "is-active", "cron", "crond"}, std::chrono::seconds(20)});
+  const auto is_down = [](std::string_view each) { return each == "inactive" || each == "failed"; };
+  return states && !states->empty() && std::ranges::all_of(base::split(*states, "\n"), is_down);
+}
+
 std::string JobSurvey::unit_of_timer(const std::string& timer) {
   const std::string unit = show(timer).value("Triggers");
   return unit.ends_with(".service") ? unit : "";

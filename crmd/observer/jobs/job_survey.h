@@ -22,6 +22,7 @@ class JobSurvey {
 
   /// The unit that a timer starts; empty unless that is a service of systemd.
   std::string unit_of_timer(const std::string& timer);
+  bool is_cron_stopped();
   void forget() { queries_.forget(); }
 
  private:

@@ -133,6 +133,8 @@ class Jobs::Keeper {
   /// Empty for a job that has a service, or that cannot get one.
   std::optional<JobFacts> free_job(const std::string& job);
   void add_failures(model::ReadinessFindings& findings);
+  /// The jobs of cron that would not run on this node.
+  void add_obstacles(model::ReadinessFindings& findings);
   model::ReadinessFinding unassigned(const JobFacts& job, const std::vector<ServiceMarks>& marks);
 
   daemon::EventLoop& loop_;
@@ -342,6 +344,33 @@ void Jobs::Keeper::add_failures(model::ReadinessFindings& findings) {
   }
 }
 
+void Jobs::Keeper::add_obstacles(model::ReadinessFindings& findings) {
+  const std::string rule(model::readiness_rule::kJobFailed);
+  const std::string& node = assignments_.node_name();
+  bool needs_cron = false;
+  for (const auto& [job, service] : assignments_.jobs()) {
+    if (form_of_job(job) == JobForm::kTimer) continue;
+    needs_cron = true;
+    const std::string content = form_of_job(job) == JobForm::kScript ? "" : content_of_job(job);
+    const auto is_at_boot = [](std::string_view line) {
+      return base::trim(line).starts_with("@reboot");
+    };
+    if (assignments_.place_of(job) == ServicePlace::kHere &&
+        std::ranges::any_of(base::split(content, "\n"), is_at_boot)) {
+      findings.push_back({rule, job + ":reboot",
+                          cat("The job ", job, " of ", service,
+                              " has a line with @reboot, which does not run after a failover; "
+                              "make that command a unit of the service")});
+    }
+  }
+  if (needs_cron && survey_.is_cron_stopped()) {
+    findings.push_back(
+        {rule, "cron",
+         cat("The jobs of the services cannot run on ", node, ", because cron does not run there"),
+         "systemctl enable --now cron", node});
+  }
+}
+
 /// Its text is empty if the job is a package's, and rightly runs on every node.
 model::ReadinessFinding Jobs::Keeper::unassigned(const JobFacts& job,
                                                  const std::vector<ServiceMarks>& marks) {
@@ -391,6 +420,7 @@ void Jobs::Keeper::add_findings(const std::vector<Service>& services,
   if (!update()) return;
   model::ReadinessFindings found;
   add_failures(found);
+  add_obstacles(found);
   std::vector<ServiceMarks> marks;
   marks.reserve(services.size());
   for (const Service& each : services) {
