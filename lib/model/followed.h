@@ -4,10 +4,6 @@
 
 namespace systole::model {
 
-/// The files and folders that every cluster compares. A part "*" stands for any name.
-inline constexpr std::string_view kComparedFolders =
-    "/etc /home/*/.ssh/authorized_keys /opt /srv /usr/local /var/spool/cron/crontabs /var/www";
-
 /// The observer's last sentences on changes that have followed to this node. The controller puts
 /// the new ones into the history. A line has the milliseconds since the boot, a blank, and the
 /// sentence. The number in the name is the version of the format.

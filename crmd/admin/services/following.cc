@@ -14,6 +14,10 @@ std::optional<std::string_view> follow_setting(xml::Element configuration) {
                           model::kFollowProperty);
 }
 
+bool changes_follow(xml::Element configuration) {
+  return base::parse_bool(follow_setting(configuration).value_or("")).value_or(false);
+}
+
 void refresh_all(Nodes& nodes) {
   nodes.ask([](machines::Machine& each) {
     refresh_observers({&each});
@@ -23,10 +27,6 @@ void refresh_all(Nodes& nodes) {
 
 }  // namespace
 
-bool changes_follow(xml::Element configuration) {
-  return base::parse_bool(follow_setting(configuration).value_or("")).value_or(false);
-}
-
 void Following::add(xml::Element configuration, const Difference& difference, EditReview& review) {
   changes_jobs_ = changes_jobs_ || difference.before.jobs != difference.after.jobs;
   if (model_ || difference.is_removal() || difference.before.form != Service::Form::kAbsent ||
@@ -34,6 +34,13 @@ void Following::add(xml::Element configuration, const Difference& difference, Ed
     return;
   model_ = review.work().first_nodes[difference.after.name];
   is_first_ = !follow_setting(configuration) && observer::read_services(configuration).empty();
+  if (!is_first_) return;
+  // A run that was interrupted has stopped the programs by which it had chosen the model.
+  review.nodes().ask([this](machines::Machine& node) {
+    if (node.read(model::kAlignmentOrder).value_or({}) == model::kReplacingOrder)
+      model_ = node.name();
+    return base::Result<void>();
+  });
 }
 
 void Following::edit(xml::Element configuration) const {
@@ -65,8 +72,12 @@ void Following::add_steps(change::Plan& plan, EditReview& review) const {
         model::kFollowProperty, "=false"));
   }
   const std::string order(is_first_ ? model::kReplacingOrder : "fill");
-  const auto align = [&node, &review, order] {
-    base::Result<void> done = node.write({.path = model::kAlignmentOrder, .mode = 0600}, order);
+  // The order must outlast a command that dies during its commit. It is renewed afterwards, because
+  // the copying of data can take longer than it lasts.
+  const machines::FileInfo file{.path = model::kAlignmentOrder, .mode = 0600};
+  plan.steps[Phase::kPreparation].push_back(machines::write_step("", node, file, order));
+  const auto align = [&node, &review, file, order] {
+    base::Result<void> done = node.write(file, order);
     refresh_all(review.nodes());
     // The next service may need the accounts.
     if (done && order == model::kReplacingOrder)

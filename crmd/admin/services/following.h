@@ -8,9 +8,6 @@
 
 namespace systole::crmd::services {
 
-/// The value of model::kFollowProperty.
-bool changes_follow(xml::Element configuration);
-
 /// What a new service means for the changes that follow between the nodes (decision 0088).
 ///
 /// The first service of a cluster turns them on, and its node becomes the model for the others. A

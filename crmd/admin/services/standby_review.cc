@@ -4,13 +4,10 @@
 
 #include "crmd/admin/services/candidates.h"
 #include "crmd/admin/services/comparison.h"
-#include "crmd/admin/services/following.h"
 #include "crmd/admin/services/settings_copy.h"
-#include "crmd/survey/core/paths.h"
 #include "crmd/survey/request.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
-#include "lib/model/followed.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -143,13 +140,8 @@ class StandbyReview {
     Work& work = takeover_.work;
     std::size_t warnings = 0;
     bool has_extras = false;
-    const bool follows = changes_follow(takeover_.preview.configuration.root());
     for (NodeFinding& each : findings) {
       const bool is_file = each.rule == model::readiness_rule::kFileDiffers;
-      // The observers make these alike, and the status reports the rest with better advice.
-      if (is_file && follows && service_.is_new && !is_objection(each) &&
-          observer::lies_in_any(each.subject, model::kComparedFolders))
-        continue;
       has_extras = has_extras || is_extra_file(each, each.node->name()) ||
                    each.repair.ends_with(" --delete");
       if (each.rule == model::readiness_rule::kDataOutside && service_.has_mirror &&

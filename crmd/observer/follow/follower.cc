@@ -48,6 +48,21 @@ std::uint64_t random_id() {
   return id;
 }
 
+/// The units that go on with their old settings, because they have refused the new ones.
+std::set<std::string> find_failed_reloads(const std::vector<Service>& services, Queries& queries) {
+  Queries::Query query{{"systemctl", "show", "--property=Id,ReloadResult", "--"}, {}};
+  const std::size_t options = query.argv.size();
+  for (const Service& each : services) query.argv.append_range(each.names_of(Member::Kind::kUnit));
+  const std::string shown = query.argv.size() > options ? queries.ask(query).value_or("") : "";
+  std::set<std::string> failed;
+  for (const auto text : std::views::split(shown, std::string_view("\n\n"))) {
+    const Unit unit{std::string_view(text)};
+    const std::string result = unit.value("ReloadResult");
+    if (!result.empty() && result != "success") failed.insert("reload " + unit.id());
+  }
+  return failed;
+}
+
 void tell_history(const std::string& sentence) {
   constexpr std::size_t kKeptLines = 20;
   base::log(base::LogLevel::kNotice, sentence);
@@ -159,7 +174,10 @@ void Follower::read_cluster() {
   cluster_read_ = now;
   const bool is_known = view.update().ok();
   if (view.node().key != key_) failure_ = {base::Errc::kReset, "Corosync has a new key"};
-  const NodeCondition& condition = view.condition();
+  NodeCondition condition = view.condition();
+  const std::set<std::string> reloads = find_failed_reloads(view.services(), context_.queries);
+  condition.failures.insert_range(reloads);
+  condition.is_failing = condition.is_failing || !reloads.empty();
   if (!std::ranges::includes(std::exchange(failures_seen_, condition.failures), condition.failures))
     replica_->recorder().note_failure();
   context_.packages.refresh();

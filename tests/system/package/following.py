@@ -88,8 +88,13 @@ def mistakes_stay(site: rack.Rack) -> None:
 
 
 def failure_keeps_the_change(site: rack.Rack) -> None:
-    """A typing error takes the service to the other node, which still has the good file."""
+    """A typing error that fails a reload or a restart stays on its node, so the other one can serve."""
     first, second = site.nodes
+    first.run("echo 'typing error' >/etc/nginx/conf.d/new.conf; ! systemctl reload nginx")
+    site.wait(lambda: "/etc/nginx/conf.d/new.conf" in repairs(site), "the status reports the change", 150)
+    second.run("nginx -t")
+    first.run("rm /etc/nginx/conf.d/new.conf && systemctl reload nginx")
+    await_alike(site)
     first.run("echo 'typing error' >>/etc/nginx/nginx.conf; sleep 2; pkill -9 nginx")
     site.wait(lambda: "/etc/nginx/nginx.conf" in repairs(site) and second.main_pid("nginx"), "the status reports the change", 150)
     expect_exit(first, f"{repairs(site)['/etc/nginx/nginx.conf']} --yes && nginx -t && systole cleanup --yes", 0)

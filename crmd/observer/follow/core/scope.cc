@@ -3,12 +3,10 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <ranges>
 
 #include "crmd/observer/follow/core/version.h"
 #include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
-#include "lib/model/followed.h"
 #include "lib/model/readiness.h"
 #include "lib/model/rows.h"
 
@@ -79,7 +77,8 @@ bool Scope::covers(std::string_view key) const {
 }
 
 std::set<std::string> usual_roots() {
-  return base::split(model::kComparedFolders, " ") | std::ranges::to<std::set<std::string>>();
+  return {"/etc",       "/home/*/.ssh/authorized_keys", "/opt",    "/srv",
+          "/usr/local", "/var/spool/cron/crontabs",     "/var/www"};
 }
 
 void append_scope(const Scope& scope, std::string& text) {
