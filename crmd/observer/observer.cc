@@ -124,8 +124,11 @@ void Observer::keep_follower() {
         {loop_, view_, caches_.packages, caches_.queries,
          [this] { return watch_ ? watch_->take_writes() : std::set<std::string>(); },
          [this] { publish(); }});
-    if (started) follower_ = *std::move(started);
-    if (!started) failure = started.error();
+    if (started) {
+      follower_ = *std::move(started);
+    } else {
+      failure = started.error();
+    }
   }
   const std::string error = failure ? failure->message : "";
   if (std::exchange(follower_error_, error) != error && failure)

@@ -98,7 +98,7 @@ class Database {
 
   /// Runs `body` in one transaction, which is rolled back after an error.
   template <typename Body>
-  base::Result<void> transaction(Body body) {
+  base::Result<void> transaction(const Body& body) {
     run("BEGIN");
     body();
     return finish();

@@ -20,12 +20,21 @@ constexpr const char* kCommandSocket = "/run/systole-observer/files";
 CommandSocket::CommandSocket(daemon::EventLoop& loop, Handler handler)
     : loop_(loop), handler_(std::move(handler)) {
   auto listener = history::listen_at(kCommandSocket, 0600);
-  if (listener) listener_ = *std::move(listener);
-  auto watch = listener ? loop.watch(listener_.get(), {.readable = true},
-                                     [this](daemon::Readiness) { accept(); })
-                        : listener.error();
-  if (watch) watch_ = *std::move(watch);
-  if (!watch) base::log(base::LogLevel::kWarning, watch.error().message, ", ignoring");
+  const auto give_up = [](const base::Error& error) {
+    base::log(base::LogLevel::kWarning, error.message, ", ignoring");
+  };
+  if (!listener) {
+    give_up(listener.error());
+    return;
+  }
+  listener_ = *std::move(listener);
+  auto watch =
+      loop.watch(listener_.get(), {.readable = true}, [this](daemon::Readiness) { accept(); });
+  if (watch) {
+    watch_ = *std::move(watch);
+  } else {
+    give_up(watch.error());
+  }
 }
 
 void CommandSocket::accept() {
@@ -39,8 +48,11 @@ void CommandSocket::accept() {
       loop_, std::move(fd),
       {.on_message = [this, client](std::string_view text) { (*client)->send(handler_(text)); },
        .on_closed = [this, client] { clients_.erase(client); }});
-  if (attached) *client = *std::move(attached);
-  if (!attached) clients_.erase(client);
+  if (attached) {
+    *client = *std::move(attached);
+  } else {
+    clients_.erase(client);
+  }
 }
 
 std::string ask_follower(std::string_view request) {

@@ -150,11 +150,12 @@ base::Result<std::string> Owners::list_bytes(std::string_view text) const {
 std::string Owners::attributes_of(int fd) const {
   std::string text;
   if (flistxattr(fd, nullptr, 0) <= 0) return text;
-  for (const std::string_view name : kAttributes) {
+  for (const std::string_view attribute : kAttributes) {
+    const std::string name(attribute);
     std::string value(
-        static_cast<std::size_t>(std::max<ssize_t>(0, fgetxattr(fd, name.data(), nullptr, 0))),
+        static_cast<std::size_t>(std::max<ssize_t>(0, fgetxattr(fd, name.c_str(), nullptr, 0))),
         '\0');
-    if (value.empty() || fgetxattr(fd, name.data(), value.data(), value.size()) < 0) continue;
+    if (value.empty() || fgetxattr(fd, name.c_str(), value.data(), value.size()) < 0) continue;
     model::append_row({name, name == kAttributes[0] ? value : list_text(value)}, text);
   }
   return text;

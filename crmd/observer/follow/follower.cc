@@ -93,7 +93,7 @@ base::Result<std::unique_ptr<Follower>> Follower::start(Context context) {
   if (self.tree_.events_fd() < 0) return process::system_error("use inotify", errno);
   const OwnNode& node = self.context_.view.node();
   const auto begun = self.ledger_->transaction([&] {
-    self.replica_.emplace(
+    self.replica_ = std::make_unique<Replica>(
         Recorder::Context{self.tree_, *self.ledger_, self.lists_, node.name, random_id});
   });
   if (!begun) return begun.error();
@@ -133,8 +133,11 @@ void Follower::watch_events() {
           watch_events();
         });
       });
-  if (watch) events_ = *std::move(watch);
-  if (!watch) failure_ = watch.error();
+  if (watch) {
+    events_ = *std::move(watch);
+  } else {
+    failure_ = watch.error();
+  }
 }
 
 void Follower::read_events() {

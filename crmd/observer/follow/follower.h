@@ -63,7 +63,7 @@ class Follower {
   std::unique_ptr<StoredLedger> ledger_;
   Store store_;
   NodeTree tree_;
-  std::optional<Replica> replica_;
+  std::unique_ptr<Replica> replica_;
   std::unique_ptr<Channel> channel_;
   std::optional<base::Error> failure_;
   Scope scope_;

@@ -41,7 +41,7 @@ void NodeWarnings::observe() {
   disk_ = model::parse_disk_value(shown(model::kDiskAttribute));
   readiness_ = shown(model::kReadinessAttribute);
   const auto on_loop = [&loop = context_.loop, alive = std::weak_ptr(alive_)](auto handle) {
-    return [&loop, alive, handle](auto... values) {
+    return [&loop, alive, handle](const auto&... values) {
       loop.post([alive, handle, values...] {
         if (!alive.expired()) handle(values...);
       });

@@ -180,6 +180,7 @@ base::Result<int> restore_version(cli::Call& call, Followers& followers, const s
     if (row[1] >= time) changes[row[2]] = row[4];
   }
   std::vector<std::string> lines;
+  lines.reserve(changes.size());
   for (const auto& [name, change] : changes)
     lines.push_back(cat(change == "created" ? "delete   " : "restore  ", name));
   runner.say(cat("All nodes get the state that ", keeper.node, " had before ", time, ":"));

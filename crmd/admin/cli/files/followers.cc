@@ -57,8 +57,11 @@ base::Result<std::vector<Followers::Answer>> Followers::ask_all(const Words& wor
                ? ask(node.name, words)
                : base::Error{base::Errc::kUnreachable,
                              node.name + " is offline, only votes, or has an earlier release"};
-    if (rows) answers.push_back({node.name, *std::move(rows)});
-    if (!rows) missing.push_back(base::cat("Not included: ", rows.error().message, "."));
+    if (rows) {
+      answers.push_back({node.name, *std::move(rows)});
+    } else {
+      missing.push_back(base::cat("Not included: ", rows.error().message, "."));
+    }
   }
   return answers;
 }

@@ -215,11 +215,12 @@ void Recorder::record_batch(Now now) {
   std::vector<std::optional<Entry>> seen = context_.tree.look(std::span(keys).subspan(rest));
   // One older file holds the others back too, or the other nodes would get half of a release.
   for (std::size_t i = 0; i < seen.size(); ++i) {
-    if (seen[i] && is_older(*seen[i], context_.ledger.find(keys[rest + i]).own))
-      batch_.flags |= kOlder;
+    const std::optional<Entry>& entry = seen[i];
+    if (entry && is_older(*entry, context_.ledger.find(keys[rest + i]).own)) batch_.flags |= kOlder;
   }
   for (std::size_t i = 0; i < seen.size(); ++i) {
-    if (seen[i] && covers(keys[rest + i])) record(keys[rest + i], *std::move(seen[i]), now);
+    if (!covers(keys[rest + i])) continue;
+    if (std::optional<Entry>& entry = seen[i]) record(keys[rest + i], std::move(*entry), now);
   }
   keys.resize(rest);
   if (!is_recording()) batch_ = {};
@@ -229,8 +230,9 @@ void Recorder::record_found() {
   const std::vector<std::string> keys = std::exchange(found_, {});
   std::vector<std::optional<Entry>> seen = context_.tree.look(keys);
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (!seen[i] || !seen[i]->version.state.exists()) continue;
-    Version& version = seen[i]->version;
+    Entry entry = std::move(seen[i]).value_or(Entry{});
+    Version& version = entry.version;
+    if (!version.state.exists()) continue;
     version.flags |= kFound;
     // Equal files get the same id on all nodes. A rebuilt node thus has an ancestor of each
     // version that began as the package's.
@@ -238,7 +240,7 @@ void Recorder::record_found() {
     version.id = base::fnv1a(base::cat(keys[i], " ", static_cast<char>(state.kind), state.digest,
                                        state.owner, state.mode, state.attributes)) |
                  1U;
-    put(keys[i], *seen[i]);
+    put(keys[i], entry);
   }
 }
 

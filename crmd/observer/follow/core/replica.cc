@@ -170,7 +170,8 @@ void Replica::begin_transfer(Now now) {
     installations.push_back({key, row.peers[verdict.source], verdict.source, row.own});
     bytes += installations.back().version.size;
   }
-  if (!installations.empty()) transfer_.emplace(context_.tree, std::move(installations));
+  if (!installations.empty())
+    transfer_ = std::make_unique<Transfer>(context_.tree, std::move(installations));
 }
 
 void Replica::finish_transfer(Now now) {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -91,7 +92,7 @@ class Replica {
   std::optional<std::string> pass_;  ///< the last key of a review of all keys
   bool needs_plan_ = false;
   std::deque<std::string> plan_;  ///< the keys to fetch, in the order of their installation
-  std::optional<Transfer> transfer_;
+  std::unique_ptr<Transfer> transfer_;
   std::map<std::string, Failure> failures_;
   std::chrono::milliseconds rests_until_{};  ///< after a transfer that was abandoned
 };

@@ -81,7 +81,7 @@ class ObservedNode : public testing::Test {
     write("/etc/libvirt/qemu/g.xml",
           "<domain type='qemu'><devices>" + devices + "</devices></domain>");
     services[0].members = {{"m", Member::Kind::kGuest, "g", {}, true}};
-    return *parse_profile(to_text(describe()));
+    return parse_profile(to_text(describe())).value_or(Profile{});
   }
 
   Caches caches;
@@ -193,7 +193,7 @@ TEST_F(ObservedNode, RequiresTheServerOfACheckedPort_IfItIsNoMember) {
   process::UniqueFd server = listen_at(8080);
   EXPECT_THAT(describe().needs.gap, testing::HasSubstr("no --check"));
   services[0].members.push_back({"check", Member::Kind::kCheck, "192.0.2.9 8080"});
-  const Profile profile = *parse_profile(to_text(describe()));
+  const Profile profile = parse_profile(to_text(describe())).value_or(Profile{});
   EXPECT_EQ(profile.needs.gap, "");
   EXPECT_THAT(differences(profile), testing::IsEmpty());
   server = {};
@@ -288,9 +288,11 @@ TEST_F(ObservedNode, LeavesTheStandbyUnknown_IfItCannotExamineAPartOfAGuest) {
 }
 
 TEST(ObservedProfile, OfRelease6_StaysCompleteOrIncomplete) {
-  EXPECT_EQ(parse_profile("observer-profile,1 service,web,a,k,,,1")->needs.gap, "");
-  EXPECT_EQ(parse_profile("observer-profile,1 service,web,a,k")->needs.gap,
-            "the survey of a is incomplete");
+  const auto gap = [](std::string_view text) {
+    return parse_profile(text).transform([](const Profile& profile) { return profile.needs.gap; });
+  };
+  EXPECT_EQ(gap("observer-profile,1 service,web,a,k,,,1"), "");
+  EXPECT_EQ(gap("observer-profile,1 service,web,a,k"), "the survey of a is incomplete");
   EXPECT_EQ(to_text(Profile{"web", "a", "k"}), "observer-profile,1 service,web,a,k,,,1");
 }
 
@@ -390,7 +392,7 @@ TEST_F(ObservedNode, ComparesTheCapabilitiesOfAProgram) {
     GTEST_SKIP() << "it needs file capabilities";
   memory.usage.note("/opt/server", Access::kRead, "m");
   const Profile profile = describe();
-  EXPECT_THAT(differences(*parse_profile(to_text(profile))), testing::IsEmpty());
+  EXPECT_THAT(differences(parse_profile(to_text(profile)).value_or(Profile{})), testing::IsEmpty());
   ASSERT_EQ(removexattr("/opt/server", "security.capability"), 0);
   EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/server"));
 }

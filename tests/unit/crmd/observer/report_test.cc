@@ -42,7 +42,7 @@ TEST(ObservedService, KnowsThePortOfItsCheck_AndWhetherItIsStateless) {
   EXPECT_THAT(services[0].names_of(Member::Kind::kCheck), testing::ElementsAre("192.0.2.9 443"));
   EXPECT_TRUE(services[0].is_stateless);
   EXPECT_FALSE(services[1].is_stateless);
-  EXPECT_EQ(parse_request(to_text(Request{services[0]}))->service, services[0]);
+  EXPECT_EQ(parse_request(to_text(Request{services[0]})).value_or(Request{}).service, services[0]);
 }
 
 TEST(ReportFilter, SaysUnknown_UntilAFindingHasLasted) {

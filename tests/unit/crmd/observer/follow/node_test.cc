@@ -19,32 +19,34 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Key;
 
-const TableTexts kTexts = {
-    "root:x:0:0::/root:/bin/bash\nwww-data:x:33:33::/var/www:/bin/false\r\nann:x:1000:1000:Ann:/"
-    "home/ann:/bin/bash\n+@staff\n",
-    "root:x:0:\nsudo:x:27:ann\nann:x:1000:www-data\nadm:x:4:www-data\n",
-    "root:*:1::::::\nann:$y$salt$hash:20000:0:99999:7:::\n",
-    "127.0.0.1 localhost\n192.0.2.11 node1\n192.0.2.9\tStore # stock\n"};
+TableTexts texts() {
+  return {
+      "root:x:0:0::/root:/bin/bash\nwww-data:x:33:33::/var/www:/bin/false\r\nann:x:1000:1000:Ann:/"
+      "home/ann:/bin/bash\n+@staff\n",
+      "root:x:0:\nsudo:x:27:ann\nann:x:1000:www-data\nadm:x:4:www-data\n",
+      "root:*:1::::::\nann:$y$salt$hash:20000:0:99999:7:::\n",
+      "127.0.0.1 localhost\n192.0.2.11 node1\n192.0.2.9\tStore # stock\n"};
+}
 
 TEST(FollowedTables, HavePeopleAndOtherHosts) {
-  const Tables tables = read_tables(kTexts, {"node1"});
+  const Tables tables = read_tables(texts(), {"node1"});
   EXPECT_THAT(tables.entries,
               ElementsAre(Key("group:ann"), Key("host:store"), Key("member:ann:www-data"),
                           Key("member:sudo:ann"), Key("user:ann")));
   EXPECT_EQ(tables.entries.at("user:ann"),
             "1000:ann:Ann:/home/ann:/bin/bash:$y$salt$hash:20000:0:99999:7::");
-  EXPECT_EQ(with_host(kTexts.hosts, "host:store", "192.0.2.8"),
+  EXPECT_EQ(with_host(texts().hosts, "host:store", "192.0.2.8"),
             "127.0.0.1 localhost\n192.0.2.11 node1\n# stock\n192.0.2.8\tstore\n");
 }
 
 TEST(FollowedTables, EmptyFileIsNoDeletionOfAllAccounts) {
-  EXPECT_TRUE(read_tables(kTexts, {}).has_accounts);
-  EXPECT_FALSE(read_tables({"", kTexts.group, kTexts.shadow, ""}, {}).has_accounts);
-  EXPECT_FALSE(read_tables({kTexts.passwd, kTexts.group, kTexts.shadow, ""}, {}).has_hosts);
+  EXPECT_TRUE(read_tables(texts(), {}).has_accounts);
+  EXPECT_FALSE(read_tables({"", texts().group, texts().shadow, ""}, {}).has_accounts);
+  EXPECT_FALSE(read_tables({texts().passwd, texts().group, texts().shadow, ""}, {}).has_hosts);
 }
 
 TEST(FollowedTables, HashIsNoArgument_AndIdsAreNeverChanged) {
-  const Tables tables = read_tables(kTexts, {});
+  const Tables tables = read_tables(texts(), {});
   const auto commands =
       plan_account(tables, "user:ben", "1001:ann::/home/ben:/bin/sh:$6$secret:20001:::::");
   ASSERT_TRUE(commands);
@@ -60,7 +62,7 @@ TEST(FollowedTables, HashIsNoArgument_AndIdsAreNeverChanged) {
 }
 
 TEST(FollowedTables, MissingOwnerIsCreated_OnlyIfItIsASystemAccount) {
-  const Tables source = read_tables(kTexts, {});
+  const Tables source = read_tables(texts(), {});
   const Tables target = read_tables({"root:x:0:0\n", "root:x:0:\n", "root:*\n", ""}, {});
   const auto plan = [&](const Tables& on, const char* owner) {
     return plan_system_owner(on, owner, describe_system_owner(source, owner));
@@ -82,7 +84,7 @@ TEST(FollowedKeys, CannotLeaveTheirFolderOrBecomeAnOption) {
                         "a", 8,      "e",
                         2};
   const auto parsed = parse_version_row(to_row("/etc/a b,\n%", version));
-  ASSERT_TRUE(parsed);
+  if (!parsed) FAIL() << "the row is refused";
   EXPECT_EQ(parsed->key, "/etc/a b,\n%");
   EXPECT_EQ(parsed->version, version);
 }
@@ -131,12 +133,14 @@ class RealFiles : public testing::Test {
     fs::create_directories(top + "/from");
     fs::create_directories(top + "/to");
     ledger = StoredLedger::open(top + "/state/follow/ledger").value();
-    tree.emplace(packages, store.emplace(top + "/state", *ledger));
+    tree = std::make_unique<NodeTree>(packages, store.emplace(top + "/state", *ledger));
     if (!tree->stamp(top)) GTEST_SKIP() << "the build folder is on no disk of this machine";
   }
   void TearDown() override { fs::remove_all(top); }
 
-  Entry look(const std::string& key) { return tree->look(std::span(&key, 1)).front().value(); }
+  Entry look(const std::string& key) {
+    return tree->look(std::span(&key, 1)).front().value_or(Entry{});
+  }
   void write(const std::string& name, const std::string& text) {
     ASSERT_TRUE(process::replace_file(top + name, text));
   }
@@ -160,7 +164,7 @@ class RealFiles : public testing::Test {
   Packages packages{top};
   std::unique_ptr<StoredLedger> ledger;
   std::optional<Store> store;
-  std::optional<NodeTree> tree;
+  std::unique_ptr<NodeTree> tree;
 };
 
 TEST_F(RealFiles, ReplacedVersionIsKept_AndTheCopyHasTheSameState) {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <cstdlib>
 
 #include "crmd/survey/core/paths.h"
@@ -14,8 +15,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const std::vector<std::string> kKeys = {"/etc/a",   "/etc/b",   "/opt/x",
-                                        "/opt/x/1", "/opt/x/2", "/opt/y/z/3"};
+constexpr std::array kKeys = {"/etc/a", "/etc/b", "/opt/x", "/opt/x/1", "/opt/x/2", "/opt/y/z/3"};
 
 class Life {
  public:
@@ -61,7 +61,7 @@ class Life {
   void happen() {
     Node& node = world_[below(world_.nodes.size())];
     Node& writer = has_one_writer_ ? world_[0] : node;
-    const std::string& key = kKeys[below(kKeys.size())];
+    const std::string key = kKeys[below(kKeys.size())];
     const std::size_t choice = below(has_one_writer_ ? 16 : 22);
     if (choice < 6) return writer.write(key, new_content());
     if (choice < 8) return writer.write(key, "");

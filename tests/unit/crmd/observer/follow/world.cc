@@ -90,7 +90,7 @@ std::optional<std::string> Node::stamp(const std::string& key) {
 std::vector<std::optional<Entry>> Node::look(std::span<const std::string> keys) {
   std::vector<std::optional<Entry>> entries;
   for (const std::string& key : keys) {
-    Entry entry{{}, *stamp(key), "/"};
+    Entry entry{{}, stamp(key).value_or(""), "/"};
     const auto file = disk.files.find(key);
     if (file == disk.files.end()) {
       // A package still lists a file that a person has deleted.
@@ -160,7 +160,7 @@ void Node::install(std::span<Installation> installations) {
                    .named_nodes = each.version.named_nodes,
                    .package = each.version.package};
     store(each.key, {text, each.version.modified, 0, traits});
-    each.result = *stamp(each.key);
+    each.result = stamp(each.key).value_or("");
     installed.push_back(each.key);
   }
 }
@@ -223,7 +223,7 @@ World::World(int count, std::uint64_t seed) : random(seed) {
 void World::boot(Node& node) {
   if (node.replica) return;
   node.member = cat(node.facts.name, ".", ++serial);
-  node.replica.emplace(
+  node.replica = std::make_unique<Replica>(
       Recorder::Context{node, node, lists, node.facts.name, [this] { return random() | 1U; }});
   node.replica->set_facts(node.facts);
   node.replica->recorder().scan(node.scope);

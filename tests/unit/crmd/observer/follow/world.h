@@ -83,7 +83,7 @@ class Node final : public Tree, public Ledger {
   Scope scope{usual_roots()};
   std::set<std::string> data;
   std::vector<std::string> installed;  ///< the keys, in their order
-  std::optional<Replica> replica;      ///< while it has power
+  std::unique_ptr<Replica> replica;    ///< while it has power
   std::string member;
   int partition = 0;
   std::deque<std::function<void(Replica&)>> inbox;
