@@ -74,7 +74,8 @@ def deploy(site: rack.Rack, count: int) -> None:
     """Prints the time from the end of a deployment on one node until the other has it."""
     site.nodes[0].run("python3", "-c", MAKE_FILES, "/opt/deployed", 0, count)
     began = time.monotonic()
-    site.wait(lambda: site.nodes[1].output("find /opt/deployed -name '*.php' 2>/dev/null | wc -l") == str(count), "it has followed", 1800)
+    site.wait(lambda: site.nodes[1].output("find /opt/deployed -name '*.php' 2>/dev/null | wc -l") == str(count),
+              "it has followed", 1800)
     print(f"A deployment of {count} files has followed after {time.monotonic() - began:.0f} s.", flush=True)
 
 

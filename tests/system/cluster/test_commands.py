@@ -20,8 +20,8 @@ ARGUMENTS = {
     "import": "ldirectord /srv/ldirectord.cf",
 }
 # They need a change to make, or other machines. test_verbs.py, tests/system/package and tests/system/lab have them.
-CHANGING = {"cluster", "fence", "service", "config", "files", "sync", "move", "drain", "resume", "start", "stop", "restart", "cleanup",
-            "maintenance", "undo", "set", "unset", "mirror", "alert", "backup", "restore", "drill"}
+CHANGING = {"cluster", "fence", "service", "config", "files", "sync", "move", "drain", "resume", "start", "stop", "restart",
+            "cleanup", "maintenance", "undo", "set", "unset", "mirror", "alert", "backup", "restore", "drill"}
 NEED_A_NODE = {"claims", "history", "fence-test"}
 # They work while no cluster answers. The dashboard then shows the error.
 NEED_NO_CLUSTER = {"history", "dashboard", "agent", "import"}

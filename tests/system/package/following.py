@@ -33,7 +33,8 @@ install -D -o ben /etc/hostname /home/ben/.ssh/authorized_keys
 """
 STATE = """cd /; find opt/shop etc/shop usr/local/bin home/*/.ssh -printf '%p %y %u:%g %m %l\\n' 2>&1 | sort
 find opt/shop etc/shop etc/nginx -type f -exec md5sum {} + 2>&1 | sort; getfacl etc/shop/secret; getcap usr/local/bin/probe
-getent shadow ann ben; getent passwd ann ben; id ann; id ben; getent hosts store; id cyd; id cid; ldconfig -p | grep local; true"""
+getent shadow ann ben; getent passwd ann ben; id ann; id ben; getent hosts store; id cyd; id cid
+ldconfig -p | grep local; true"""
 
 
 def await_alike(site: rack.Rack) -> None:
@@ -41,7 +42,8 @@ def await_alike(site: rack.Rack) -> None:
     def states() -> list[str]:
         return [node.run("sh", "-c", STATE).stdout for node in site.nodes]
 
-    machines.wait_until(lambda: len(set(states())) == 1, 150, lambda: f"the nodes are alike: {states()} {site.status()['problems']}")
+    machines.wait_until(lambda: len(set(states())) == 1, 150,
+                        lambda: f"the nodes are alike: {states()} {site.status()['problems']}")
     site.wait(lambda: site.is_ready() and site.status()["services"][0]["standby"] == "ready", "the standby is ready", 150)
 
 
@@ -84,7 +86,8 @@ def mistakes_stay(site: rack.Rack) -> None:
     examples.follow("following.md#restore", first.output)
     expect_exit(second, "systole files restore user:ben --yes", 0)
     await_alike(site)
-    second.run("grep one /opt/shop/current/index && id ben | grep adm && grep strict /etc/nftables.conf && systemctl is-active nftables")
+    second.run("grep one /opt/shop/current/index && id ben | grep adm")
+    second.run("grep strict /etc/nftables.conf && systemctl is-active nftables")
 
 
 def failure_keeps_the_change(site: rack.Rack) -> None:
