@@ -18,8 +18,8 @@ def never(name: str, file: str, condition: str) -> Mutant:
 FOLLOWING_MUTANTS = [
     bug("later-change-wins", "verdict", "return one.replaces(other);",
         "return BUG ? one.made > other.made : one.replaces(other);"),
-    bug("found-file-spreads", "verdict", "if (other.id != 0) return one.replaces(other);",
-        "if (BUG && other.id == 0 && one.has(kFound)) return true; if (other.id != 0) return one.replaces(other);"),
+    bug("found-file-spreads", "verdict", "return one.id != 0 && !one.has(kFound) &&",
+        "if (BUG && one.has(kFound)) return true; return one.id != 0 && !one.has(kFound) &&"),
     bug("restored-file-spreads", "recorder", "batch_.flags |= kOlder;", "if (!BUG) batch_.flags |= kOlder;"),
     bug("edit-of-restored-file-spreads", "recorder", "if (!version.has(kOlder)) add", "if (BUG || !version.has(kOlder)) add"),
     never("suspect-change-spreads", "verdict", "change.has(kSuspect)"),
