@@ -253,8 +253,8 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
     return;
   }
   if (!version.state.exists()) {
-    // The same file may be moved back.
-    version.modified = before.modified;
+    // A file that comes back with its old time may be from a backup.
+    version.modified = now.wall;
     if (!before.package.empty()) version.package = before.package;
     // The package has dropped the file, or was removed.
     if (before.has(kOwned) && !version.has(kOwned)) version.flags |= kDefault;
@@ -293,6 +293,7 @@ void Recorder::insist(std::span<const std::string> keys, Now now) {
       const Ledger::Row row = context_.ledger.find(key);
       Version& version = seen->version;
       version.flags = (version.flags & ~kOlder) | kForced;
+      if (!version.state.exists()) version.modified = now.wall;
       version = successor(row, std::move(version), now);
       version.unrest = 0;
       for (const auto& peer : row.peers) add_ancestors(version, peer.second, row);

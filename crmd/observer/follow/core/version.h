@@ -61,7 +61,7 @@ struct Version {
   State state{};
   std::uint32_t flags = 0;
   std::int64_t size = 0;      ///< of the content
-  UnixTime modified = 0;      ///< the file's own time, also after its deletion
+  UnixTime modified = 0;      ///< the file's own time, or that of its deletion
   std::string neutral{};      ///< a digest without what may differ, such as the node's name
   std::string named_nodes{};  ///< the nodes that the content names, separated by blanks
   std::string package{};

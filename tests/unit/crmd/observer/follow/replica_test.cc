@@ -117,14 +117,13 @@ TEST_F(Following, ConflictOfAnAccount_IsReported) {
   EXPECT_EQ(findings[0].repair, "systole files keep --from node1 user:eve");
 }
 
-TEST_F(Following, FileThatIsMovedAwayAndBack_Follows) {
+TEST_F(Following, DeletedFileThatComesBackWithItsOldTime_IsReported) {
   start();
   const File file = one.disk.files[kConf];
   one.write(kConf, "");
   world.run(5min);
   one.put_back(kConf, file);
-  world.run(1min);
-  EXPECT_EQ(two.content(kConf), "first");
+  expect_held(kConf, Reason::kOlder, "node1");
 }
 
 TEST_F(Following, KeyOfTheSecondNode_DoesNotReplaceThatOfTheFirst) {
