@@ -249,8 +249,10 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
   const Version& before = row.own.version;
   Version& version = seen.version;
   if (version.state == before.state) {
-    if (before.id != 0) context_.ledger.put(key, {before, seen.stamp, seen.volume}, false);
-    return;
+    if (before.id == 0) return;
+    context_.ledger.put(key, {before, seen.stamp, seen.volume}, false);
+    // It may have missed an agreement while its stamp was out of date.
+    return changed_.push_back(key);
   }
   if (!version.state.exists()) {
     // A file that comes back with its old time may be from a backup.
@@ -306,6 +308,8 @@ void Recorder::insist(std::span<const std::string> keys, Now now) {
 void Recorder::adopt(const std::string& key, Ledger::Row& row, const Version& other) {
   Version& own = row.own.version;
   if (own.id == 0 || other.id == 0 || own.id == other.id || own.replaces(other)) return;
+  // A change that is not recorded yet was made without the other version, and must not replace it.
+  if (context_.tree.stamp(key) != row.own.stamp) return;
   add_ancestors(own, other, row);
   context_.ledger.put(key, row.own, true);
 }

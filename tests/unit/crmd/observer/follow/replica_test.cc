@@ -135,6 +135,20 @@ TEST_F(Following, KeyOfTheSecondNode_DoesNotReplaceThatOfTheFirst) {
   EXPECT_EQ(one.content("/etc/agent.key"), "of node1");
 }
 
+TEST_F(Following, EditThatIsNotRecordedYet_DoesNotUndoALaterRevert) {
+  start();
+  world.move_to(two, 1);
+  for (const char* content : {"second", "first"}) {
+    one.write(kConf, content);
+    world.run(1min);
+  }
+  two.write(kConf, "of node2");
+  world.move_to(two, 0);
+  world.run(2min);
+  EXPECT_EQ(one.content(kConf), "first");
+  EXPECT_EQ(one.reason(kConf), Reason::kConflict);
+}
+
 TEST_F(Following, SameChangeOnBothNodes_IsAnAgreement) {
   start();
   on_both(kConf, "by Ansible");
