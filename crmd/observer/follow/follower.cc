@@ -181,8 +181,12 @@ void Follower::read_cluster() {
   const std::set<std::string> reloads = find_failed_reloads(view.services(), context_.queries);
   condition.failures.insert_range(reloads);
   condition.is_failing = condition.is_failing || !reloads.empty();
-  if (!std::ranges::includes(std::exchange(failures_seen_, condition.failures), condition.failures))
-    replica_->recorder().note_failure();
+  if (!std::ranges::includes(std::exchange(failures_seen_, condition.failures),
+                             condition.failures)) {
+    // The change that has caused the failure may not have been noticed yet.
+    read_events();
+    has_new_failure_ = true;
+  }
   context_.packages.refresh();
   NodeFacts facts{.is_on = condition.follows,
                   .pause = is_known ? condition.pause : "has no answer from its controller",
@@ -252,9 +256,11 @@ void Follower::step(const std::function<void()>& work) {
     work();
     Now now = read_clocks();
     do {
+      if (!replica_->recorder().is_looking() && std::exchange(has_new_failure_, false))
+        replica_->recorder().note_failure();
       replica_->work(now);
       now = read_clocks();
-    } while (replica_->due().value_or(milliseconds::max()) <= now.boot &&
+    } while ((has_new_failure_ || replica_->due().value_or(milliseconds::max()) <= now.boot) &&
              now.boot < began + kLongestStep);
     align_if_ordered();
   });

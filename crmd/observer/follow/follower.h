@@ -69,7 +69,8 @@ class Follower {
   Scope scope_;
   std::set<std::string> folders_;        ///< that the services have named on this node
   std::set<std::string> failures_seen_;  ///< of the services; see NodeCondition
-  bool has_order_ = false;               ///< to align the other nodes
+  bool has_new_failure_ = false;  ///< the recorder learns it when it has looked at all changes
+  bool has_order_ = false;        ///< to align the other nodes
   std::chrono::milliseconds cluster_read_{};
   std::chrono::milliseconds scan_due_{};
   daemon::Watch events_;
