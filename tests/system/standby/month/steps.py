@@ -126,7 +126,8 @@ MONTH = (
     Step("deleted-account", [(SERVING, "userdel globex; rm -r /etc/sftp/keys/globex /srv/sftp/globex")],
          {"globex": Question(sftp_session("globex", "pwd"), "Permission denied")}, afterwards="! id globex"),
     Step("database-pause", [(SERVING, REFUSE_CONNECTIONS)], interrupts=True),
-    Step("major-upgrade", [UPGRADE[0], (SERVING, "systole stop orders --yes"), UPGRADE[1], (SERVING, "systole start orders"),
+    Step("major-upgrade", [UPGRADE[0], (SERVING, "systole stop orders --yes --allow-interruption"),
+                           UPGRADE[1], (SERVING, "systole start orders --yes"),
                            (EXAMPLE, "recipes/postgresql-upgrade.md#upgraded"), UPGRADE[2]],
          {"version": fact(r"^database 15\.")}, interrupts=True),
 )
