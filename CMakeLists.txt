@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(systole VERSION 0.6.0 LANGUAGES C CXX)
+project(systole VERSION 0.7.0 LANGUAGES C CXX)
 
 option(SYSTOLE_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer in everything built" OFF)
 option(SYSTOLE_FUZZ "Build the libFuzzer targets (needs clang)" OFF)

@@ -15,7 +15,7 @@
 %global completiondir %{_datadir}/bash-completion/completions
 
 Name:           systole
-Version:        0.6.0
+Version:        0.7.0
 Release:        1%{?dist}
 Summary:        High-availability cluster resource manager
 License:        GPL-2.0-or-later
@@ -315,6 +315,9 @@ fi
 %attr(0770,hacluster,haclient) %{_localstatedir}/log/pacemaker
 
 %changelog
+* Fri Jan 08 2027 Systole maintainers <maintainers@systole.invalid> - 0.7.0-1
+- Update to release 0.7.
+
 * Mon Jan 04 2027 Systole maintainers <maintainers@systole.invalid> - 0.6.0-1
 - Update to release 0.6.
 
