@@ -4,7 +4,7 @@
 
 refuse_upgrade() {
     echo "Systole cannot be upgraded: $1" >&2
-    echo "$2 See \"Older releases\" in doc/admin/upgrading.md." >&2
+    echo "$2 See \"Older releases\" in doc/admin/updates.md." >&2
     exit 1
 }
 

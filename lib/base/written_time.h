@@ -7,7 +7,7 @@
 #include "lib/base/calendar.h"
 #include "lib/base/duration.h"
 
-/// Durations and dates as people write them in a configuration. doc/admin/values.md has the rules.
+/// Durations and dates as people write them in a configuration. See doc/admin/pacemaker.md.
 namespace systole::base {
 
 /// Reads all of `text`: "90", "1.5h", "1m30s", "2 days", "00:01:30", "PT0.5M". Returns nothing if

@@ -1,6 +1,6 @@
 """The case `database` of the failover benchmark: PostgreSQL's primary loses power, on machines with kernels of their own.
 
-Systole runs the recipe for PostgreSQL, and so does its release 0.6.
+Systole runs the tutorial's PostgreSQL, and so does its release 0.6.
 Debian's Patroni runs in synchronous mode and otherwise with its defaults, with etcd on a
 third machine. The same client writes to all; for Patroni it tries both nodes, so that no proxy adds time.
 """
@@ -79,7 +79,8 @@ def with_systole(stage: pathlib.Path, runs: int) -> Figures:
     with ServiceLab.of_this_run() as lab:
         lab.boot(with_server=False)
         lab.follow("README.md")
-        lab.follow("postgresql.md")
+        lab.install_postgresql()
+        lab.add_postgresql()
         lab.shell(lab.nodes[0], "systole set cluster stonith-action=off")
 
         def ready_primary() -> labs.Node | None:

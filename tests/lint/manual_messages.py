@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that the messages on the troubleshooting page occur in the product's sources. Exit status 1 if one does not."""
+"""Checks that the messages that the manual quotes occur in the product's sources. Exit status 1 if one does not."""
 
 import pathlib
 import re
@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = "doc/admin/troubleshooting.md"
+PAGES = ("doc/admin/troubleshooting.md", "doc/admin/witness.md")
 SOURCE_FOLDERS = ("agents", "crmd", "fencing", "lib", "policy")
 # The variable parts of a message on the page.
 PLACEHOLDER = re.compile(r"\b(?:ACTION|DAEMON|NODE|N|REASON)\b|\.\.\.")
@@ -33,10 +33,12 @@ def quoted_fragments(page: str) -> Iterator[tuple[int, str]]:
 def main() -> int:
     """Prints each fragment that no source file has."""
     sources = source_text()
-    fragments = list(quoted_fragments((ROOT / PAGE).read_text(encoding="utf-8")))
-    problems = [f'{PAGE}:{number}: no source file has "{text}"' for number, text in fragments if text not in sources]
-    if not fragments:
-        problems.append(f"{PAGE}: no table of messages found")
+    problems = []
+    for page in PAGES:
+        fragments = list(quoted_fragments((ROOT / page).read_text(encoding="utf-8")))
+        problems += [f'{page}:{number}: no source file has "{text}"' for number, text in fragments if text not in sources]
+        if not fragments:
+            problems.append(f"{page}: no table of messages found")
     for problem in problems:
         print(problem)
     return 1 if problems else 0

@@ -10,7 +10,7 @@ from tests.lint import manual
 
 TASK_ROW = re.compile(r"^\| (?:Start|Set up|Operate|Recover|Migrate).*", re.M)
 # These pages explain or list things, and have no steps. manual_messages.py checks the messages of the last one.
-WITHOUT_TASK = {"concepts.md", "security.md", "checklist.md", "differences.md", "known-problems.md", "troubleshooting.md"}
+WITHOUT_TASK = {"concepts.md", "security.md", "checklist.md", "known-problems.md", "troubleshooting.md"}
 PROMPT = re.compile(r"^ *(?:\$ |# systole ).*", re.M)
 
 

@@ -7,8 +7,8 @@ import time
 import unittest
 from collections.abc import Callable
 
+from tests.harness import examples, recipe
 from tests.harness import lab as labs
-from tests.harness import recipe
 from tests.harness.site import SECONDS
 from tests.harness.uml.systemd_machines import SystemdLab
 
@@ -37,7 +37,10 @@ systole() {
 }
 """
 # The fence device of the lab has no address and no login. A node that it has fenced boots again.
-SUBSTITUTIONS = ((r"ipmilan node1=\S+ node2=\S+ username=\S+", "netns socket=/power.socket node1=node1 node2=node2"),)
+FENCE_DEVICE = (r"ipmilan node1=\S+ node2=\S+ username=\S+", "netns socket=/power.socket node1=node1 node2=node2")
+# The machines' disk has Systole's packages already.
+OWN_PACKAGES = (r"\./systole\*\.deb", "systole")
+SUBSTITUTIONS = (FENCE_DEVICE, OWN_PACKAGES)
 
 
 class ServiceLab(SystemdLab):
@@ -60,6 +63,15 @@ class ServiceLab(SystemdLab):
             for node in self.nodes:
                 if place in ("both nodes", node.name):
                     print(self.shell(node, script).stdout, end="", flush=True)
+
+    def install_postgresql(self) -> None:
+        """Installs PostgreSQL and creates the database, as the tutorial does."""
+        self.follow("../first-cluster.md")
+
+    def add_postgresql(self) -> None:
+        """Runs the tutorial's command that moves PostgreSQL into the cluster."""
+        (command,) = examples.commands("first-cluster.md#service", {recipe.ADDRESS: "192.0.2.100"})
+        print(self.shell(self.nodes[0], command).stdout, end="", flush=True)
 
 
 class SqlClient:

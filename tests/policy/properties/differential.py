@@ -3,7 +3,7 @@
 usage: differential.py --build DIR [--cases N] [--seed N] [--oracle PROGRAM] [--keep FOLDER]
 
 policy_changes writes random clusters that have settled and then had one change. Both programs plan
-for each of them. A difference must be of a kind that doc/admin/differences.md lists under "Plans of
+for each of them. A difference must be of a kind that doc/admin/pacemaker.md lists under "Plans of
 later releases"; otherwise the test fails. Without Debian's program it exits with 77 (skipped).
 With --keep, the inputs and Debian's answers stay in FOLDER, and later runs reuse those answers.
 """

@@ -1,4 +1,4 @@
-"""The commands of doc/admin/by-hand.md, run with Debian's crmsh, give a cluster that serves and fails over.
+"""The commands of doc/admin/pacemaker.md, run with Debian's crmsh, give a cluster that serves and fails over.
 
 The test takes the commands and corosync.conf from the page. Lab nodes have no systemd, package manager, ssh or IPMI, so these
 parts of the page are NOT tested: the installation, systemctl, scp and the parameters of fence_ipmilan. STAND_INS and
@@ -12,7 +12,7 @@ from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.cluster import FORM_SECONDS, SETTLE_SECONDS, ClusterTest
 
-PAGE = labs.SOURCE / "doc/admin/by-hand.md"
+PAGE = labs.SOURCE / "doc/admin/pacemaker.md"
 CRMSH = labs.SOURCE / "build/crmsh"  # Debian's package, unpacked by ./dev deps
 SERVICE_ADDRESS = "10.99.0.100"
 
@@ -119,7 +119,7 @@ class ByHand(ClusterTest):
         node1, node2 = self.lab.nodes
         self.follow_page()
         self.assertEqual(self.where("web-server"), ["node2"])
-        examples.follow("by-hand.md#status", node1.run_script)
+        examples.follow("pacemaker.md#status", node1.run_script)
         self.assertIn("nginx", self.lab.http_get(SERVICE_ADDRESS, timeout=5))
 
         node2.kill()

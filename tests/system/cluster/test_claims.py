@@ -66,7 +66,7 @@ class Claims(OperatedTest):
         self.assertIn('kind="interlock_refusal",node="node2",resource="renamed"} 1', self.metrics())
         self.assertIn("interlock", [each["kind"] for each in history.entries(self.one, "incidents")])
         validate(self.dashboard.get("/api/v1/status"), "status-1.schema.json")
-        examples.follow("guarantees.md#refusal", lambda command: self.one.run(command, check=False).stdout, names=IN_MANUAL)
+        examples.follow("limits.md#refusal", lambda command: self.one.run(command, check=False).stdout, names=IN_MANUAL)
 
         self.assert_fails(RELEASE, "--yes")
         self.assert_fails("systole claims release service node1 --yes", "there is no claim")
@@ -80,7 +80,7 @@ class Claims(OperatedTest):
         self.assertEqual([(each["resource"], each["deleted"], each["node_down"]) for each in report["claims"]],
                          [("service", True, True)])
 
-        examples.follow("guarantees.md#release", lambda command: self.one.run(command).stdout, names=IN_MANUAL)
+        examples.follow("limits.md#release", lambda command: self.one.run(command).stdout, names=IN_MANUAL)
         self.wait_where("renamed", ["node1"])
         self.assert_reported("claim-released", "release")
         self.until(lambda: not self.refusals(), "the problem ends")

@@ -100,7 +100,7 @@ class Watchdog(ClusterTest):
         node.wait_for_output("true", "crm_attribute", "--type", "crm_config", "--name", "have-watchdog", "--query", "--quiet")
         self.assertIn("watchdog", node.run("stonith_admin", "--list-registered").stdout)
         self.assertIn("watchdog", node.run("stonith_admin", "--list", "node2").stdout)
-        examples.follow("watchdog.md#test", lambda command: node.run(command).stdout, seconds=30)
+        examples.follow("fencing.md#test", lambda command: node.run(command).stdout, seconds=30)
         # The libraries of Debian 12's sbd cannot read the newest schema.
         is_old = b"libcrmcommon.so.34" in pathlib.Path(self.lab.stage, "usr/sbin/sbd").read_bytes()
         node.run("cibadmin", "--upgrade", "--force")

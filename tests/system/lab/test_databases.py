@@ -20,7 +20,7 @@ FILL = "dd if=/dev/urandom of=/var/lib/postgresql/filler bs=1M count=30 conv=fsy
 
 
 class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # They are tests and faults.
-    """doc/admin/recipes/postgresql.md. The tests depend on each other."""
+    """The database of doc/admin/first-cluster.md. The tests depend on each other."""
 
     client: SqlClient
 
@@ -36,10 +36,10 @@ class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # The
 
     def test_1_an_existing_database_keeps_its_rows(self):
         """Both nodes keep their original directory, and the same command then changes nothing."""
-        self.lab.follow("postgresql.md", slice(2))
+        self.lab.install_postgresql()
         self.exits(0, f"{PSQL} \"CREATE TABLE old AS SELECT 'from before'\"")
         self.exits(1, ADD, "--from NODE", node=1)
-        self.lab.follow("postgresql.md", slice(2, None))
+        self.lab.add_postgresql()
         self.assertIn("from before", self.roles(ADDRESS)[0].run(f"{PSQL} 'SELECT * FROM old'").stdout)
         for node in self.lab.nodes:
             node.run("test -s /var/lib/postgresql.before-mirror/15/main/PG_VERSION")
@@ -48,7 +48,6 @@ class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # The
         type(self).client = SqlClient(self.lab, ADDRESS)
         self.addClassCleanup(self.client.stop)
         self.assert_whole()
-        recipe.show("recipes/postgresql.md#services", self.lab.nodes[0])
         readiness.assert_no_finding(self.lab.nodes[0])
 
     def test_1b_habits_on_the_standby_start_no_server(self):

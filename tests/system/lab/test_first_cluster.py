@@ -17,8 +17,6 @@ from tests.harness.uml.service_machines import SqlClient
 TERMINAL = pathlib.Path(__file__).with_name("terminal.py")
 # The lab's addresses and interface, and those in the manual.
 NAMES = {**recipe.NODE_ADDRESSES, "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100", "vec0": "eth0"}
-# The machines' disk has Systole's packages already.
-OWN_PACKAGES = (r"\./systole\*\.deb", "systole")
 # The default for virtual machines, whatever systemd takes user-mode Linux for.
 TOLERANCE = " --tolerate 10s"
 
@@ -61,7 +59,7 @@ class FirstCluster(service_machines.ServiceTest):
         """The README shows the same commands with less of their output."""
         first = self.lab.nodes[0]
         places = {"both nodes": self.lab.nodes, "the witness": self.lab.servers, "node1": [first]}
-        for place, script in recipe.blocks("../first-cluster.md", [OWN_PACKAGES]):
+        for place, script in recipe.blocks("../first-cluster.md", [service_machines.OWN_PACKAGES]):
             for machine in places[place]:
                 self.lab.shell(machine, script)
         *cluster, service = (self.type_example(first, example) for example in

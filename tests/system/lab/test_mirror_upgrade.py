@@ -40,7 +40,7 @@ class UpgradeTest(MirrorTest):
         cls.site.set_up("--tolerate 6s")
 
     def install(self, node):
-        """The steps of upgrading.md."""
+        """The steps of updates.md."""
         for package in pathlib.Path(os.environ["LAB_PACKAGES"]).glob("systole*.deb"):
             shutil.copy(package, node.directory)
         node.run("systemctl stop pacemaker && dpkg --install /lab/systole*.deb && sync && systemctl start pacemaker",

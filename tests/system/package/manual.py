@@ -62,14 +62,14 @@ def set_up(site: sites.ServerSite) -> None:
 def look(site: sites.ServerSite) -> None:
     """The commands that only read."""
     first, second = site.nodes
-    for example in ("fencing.md#list", "services.md#show", "guarantees.md#claims", "services-file.md#show"):
+    for example in ("fencing.md#list", "services.md#show", "limits.md#claims", "changes.md#show"):
         type_example(first, example)
-    await_example(first, "two-nodes.md#winner")
+    await_example(first, "fencing.md#winner")
     type_example(first, "what-if.md#ipmi", status=1)
-    type_example(first, "plan.md#plan", status=3)
+    type_example(first, "changes.md#plan", status=3)
     first.run("sed -i s/address/adress/ /root/services.yaml")
-    type_example(first, "services-file.md#error", status=1)
-    await_example(second, "hosts.md#guard")
+    type_example(first, "changes.md#error", status=1)
+    await_example(second, "updates.md#guard")
     first.run("crm_resource --ban --resource web --node node2")
     type_example(first, "explain.md#ban")
     type_example(first, "check.md#findings", status=1)
@@ -91,12 +91,12 @@ def other_programs(site: sites.ServerSite) -> None:
 def change(site: sites.ServerSite) -> None:
     """Settings, files, alerts and a backup."""
     first = site.nodes[0]
-    for example in ("everyday.md#set", "everyday.md#undo", "two-nodes.md#delay"):
+    for example in ("changes.md#set", "changes.md#undo", "fencing.md#delay"):
         type_example(first, example)
     first.run("systole undo --yes && sed -i 's/worker_connections 768/worker_connections 1000/' /etc/nginx/nginx.conf")
     type_example(first, "standby.md#differs", status=1)
-    type_example(first, "sync.md#service", status=2)
-    type_example(first, "sync.md#sync")
+    type_example(first, "standby.md#service", status=2)
+    type_example(first, "standby.md#sync")
     type_example(first, "alerts.md#add", names={"192.0.2.1": "192.0.2.9"})
     type_example(first, "backup.md#backup")
     first.run(f"systole service remove web {FORCED}")
@@ -107,12 +107,12 @@ def change(site: sites.ServerSite) -> None:
 def patch(site: sites.ServerSite) -> None:
     """node1 leaves twice, and its packages are installed again."""
     first = site.nodes[0]
-    type_example(first, "patching.md#leave")
+    type_example(first, "updates.md#leave")
     first.run("systole cluster start node1 && crm_resource --wait")
-    type_example(first, "patching.md#resume")
+    type_example(first, "updates.md#resume")
     first.run(f"systole drain node1 {FORCED} && systole cluster stop node1")
     first.run("apt-get install -y -q --reinstall /packages/systole*.deb")
-    type_example(first, "upgrading.md#start")
+    type_example(first, "updates.md#start")
     restore_health(first)
 
 
@@ -157,8 +157,8 @@ def lose_machine(site: sites.ServerSite) -> None:
     server = site.servers[1]
     first.run(f"systole move web node2 {FORCED}")
     site.set_ipmi_power(server, False)
-    type_example(first, "fence-test.md#failed", status=2)
-    await_example(first, "fence-devices.md#broken")
+    type_example(first, "fencing.md#failed", status=2)
+    await_example(first, "fencing.md#broken")
     server.power_off()
     await_example(first, "status.md#down")
     await_example(first, "outage.md#unclean")
@@ -216,13 +216,13 @@ def add_witness(site: sites.ServerSite) -> None:
     for words in (f"{first_year.CREATE} --tolerate 10s", f"set cluster stonith-enabled=false --force {FORCED}",
                   first_year.SERVICE, f"move web node1 {FORCED}"):
         first.run(f"systole {words}")
-    type_example(first, "witness-setup.md#add")
-    for example in ("witness-setup.md#test", "status.md#witness", "what-if.md#witness"):
+    type_example(first, "witness.md#add")
+    for example in ("witness.md#test", "witness.md#witness", "what-if.md#witness"):
         await_example(first, example)
     unit = f"systole-witness-{witness.report(first)['id']}"
     site.witness.machine.run(f"systemctl stop {unit} && rm -r /var/lib/{unit} && systemctl start {unit}")
     witness.await_trouble(first, "lost its record")
-    type_example(first, "witness-setup.md#replace")
+    type_example(first, "witness.md#replace")
     await_health(first)
 
 
@@ -254,7 +254,7 @@ def boot_alone(site: sites.ServerSite) -> None:
 def remove_witness(site: sites.ServerSite) -> None:
     """IPMI takes its place."""
     site.nodes[0].run(FENCE)
-    type_example(site.nodes[0], "witness-setup.md#remove")
+    type_example(site.nodes[0], "witness.md#remove")
 
 
 def new_site(lab: scenarios.Lab, device: str) -> contextlib.AbstractContextManager[sites.ServerSite]:

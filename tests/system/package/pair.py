@@ -86,7 +86,7 @@ def switch_pair(lab):
         pair[0].run("set -e" + CONFIGURE)
         expect_settled(pair, "Pacemaker")
         print(f"pair: {pair[0].output('pacemakerd --version').splitlines()[0]}, CIB {versions(pair[0])}", flush=True)
-        examples.follow("switching.md#check", lambda command: pair[0].output(f"cd /packages; {command}"))
+        examples.follow("pacemaker.md#check", lambda command: pair[0].output(f"cd /packages; {command}"))
         switch(pair, "/packages/systole*.deb", "Systole")
         move_first(pair)
         expect_settled(pair, "Systole")

@@ -1,4 +1,4 @@
-"""Runs the playbook of doc/admin/ansible.md with Debian's ansible-core. The hub is the control machine."""
+"""Runs the playbook of doc/admin/changes.md with Debian's ansible-core. The hub is the control machine."""
 
 import json
 import re
@@ -9,7 +9,7 @@ from tests.harness.devices import ipmi
 from tests.system.package import scenarios
 from tests.system.package.cluster_commands import FORCED, expect_exit
 
-PAGE = labs.SOURCE / "doc/admin/ansible.md"
+PAGE = labs.SOURCE / "doc/admin/changes.md"
 PACKAGES = "ansible-core fence-agents ipmitool nginx openipmi sudo"
 
 
@@ -17,11 +17,11 @@ def run_playbook(site: rack.Rack) -> None:
     """Only the first run and an edit change something."""
     first, hub = site.nodes[0], site.hub
     blocks = dict(re.findall(r"^```\w+\n# ([^\n]+)\n(.*?)^```", PAGE.read_text(), re.M | re.S))
-    command = "cd /root && " + examples.commands("ansible.md#run")[0]
+    command = "cd /root && " + examples.commands("changes.md#run")[0]
     for name, text in {**blocks, "secrets.yaml": json.dumps({"ipmi_password": ipmi.PASSWORD})}.items():
         hub.root.file(f"/root/{name}").write_text(text)
     ipmi.start_devices(site)
-    examples.compare("ansible.md#run", expect_exit(hub, command, 0, "changed=5 "))
+    examples.compare("changes.md#run", expect_exit(hub, command, 0, "changed=5 "))
     hub.run("curl --fail http://192.0.2.100/")
     expect_exit(hub, command, 0, "changed=0 ")
 

@@ -1,4 +1,4 @@
-"""The life of a witness with Debian's etcd, while nginx serves. It follows doc/admin/witness-setup.md."""
+"""The life of a witness with Debian's etcd, while nginx serves. It follows doc/admin/witness.md."""
 
 import json
 

@@ -33,7 +33,7 @@ def housekeeping(site: StandbySite) -> None:
 
 
 def update_standby(site: StandbySite) -> None:
-    """Follows doc/admin/patching.md."""
+    """Follows doc/admin/updates.md."""
     name = site.standby.name
     site.run(site.serving, f"systole drain {name} {FORCED}; systole cluster stop {name}")
     site.run(site.standby, f"""before=$(cksum /usr/sbin/nginx); cp /power/update/*.deb /repository; {INDEX_REPOSITORY}

@@ -12,7 +12,7 @@ from tests.faults.rows import Day
 from tests.system.soak.year.alerts import DATABASE_FAILED, FENCED, NODE_LOST
 from tests.system.soak.year.site import TOLERANCE
 
-# two-nodes.md: the default fence delay. A power-off must fit into one, and the power-on gets another.
+# fencing.md: the default fence delay. A power-off must fit into one, and the power-on gets another.
 DELAY = 15
 FENCING = 2 * DELAY
 # The turn of the first node if it runs fewer resources. In a split, the second node's turn comes earlier.
