@@ -202,6 +202,7 @@ void Follower::read_cluster() {
   if (Scope wanted = wanted_scope(); wanted != scope_ || now >= scan_due_) {
     scope_ = std::move(wanted);
     scan_due_ = now + kScanInterval;
+    store_.prune(std::chrono::system_clock::now(), store_.allowance());
     tree_.surroundings().node = view.node().name;
     tree_.surroundings().node_words = read_node_words(view.node().name, view.facts());
     replica_->recorder().scan(scope_);

@@ -6,9 +6,11 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
+#include <ranges>
 
 #include "crmd/survey/core/paths.h"
 #include "crmd/survey/node/disk.h"
@@ -155,6 +157,33 @@ base::Result<void> Store::keep_entry(const std::string& key, std::string_view co
 void Store::flush() {
   for (const std::string& path : std::exchange(unflushed_, {}))
     fsync(process::UniqueFd(open(path.c_str(), O_RDONLY | O_CLOEXEC)).get());
+}
+
+void Store::prune(std::chrono::system_clock::time_point now, std::int64_t most_bytes) {
+  constexpr std::size_t kSparedRuns = 5;
+  const auto name_before = [&](std::chrono::days age) {
+    return text::utc_text(std::chrono::floor<std::chrono::milliseconds>(now - age));
+  };
+  const std::string expired = name_before(std::chrono::days(90));
+  const std::string recent = name_before(std::chrono::days(3));
+  const std::map<std::string, std::int64_t> sizes = ledger_.run_sizes();
+  std::int64_t total = std::ranges::fold_left(sizes | std::views::values, 0L, std::plus());
+  const std::size_t candidates = sizes.size() - std::min(sizes.size(), kSparedRuns);
+  for (const auto& [run, size] : sizes | std::views::take(candidates)) {
+    if (run >= (total > most_bytes ? recent : expired)) return;
+    std::error_code error;
+    // A damaged ledger must not name another folder.
+    if (run.starts_with('2') && !run.contains('/'))
+      fs::remove_all(base::cat(folder_, "/replaced/", run), error);
+    if (error) continue;
+    ledger_.erase_run(run);
+    total -= size;
+  }
+}
+
+std::int64_t Store::allowance() const {
+  std::error_code ignored;
+  return static_cast<std::int64_t>(fs::space(folder_, ignored).capacity / 20);
 }
 
 void Store::note(const Installation& done, const std::string& run) {

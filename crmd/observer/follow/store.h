@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -42,6 +43,12 @@ class Store {
   const std::string& run_name();
   /// `run` is the name after its old version was kept.
   void note(const Installation& done, const std::string& run);
+
+  /// Deletes the oldest kept versions: those of more than 90 days, and those of more than 3 days
+  /// while all together have more than `most_bytes`. The newest runs stay even if the clock jumps.
+  void prune(std::chrono::system_clock::time_point now, std::int64_t most_bytes);
+  /// The share of the file system that the kept versions may fill.
+  std::int64_t allowance() const;
 
   bool has_run() const { return !run_.name.empty(); }
   Run end_run() { return std::exchange(run_, {}); }

@@ -136,4 +136,15 @@ std::vector<Replacement> StoredLedger::replacements(const std::string& key,
   return all;
 }
 
+std::map<std::string, std::int64_t> StoredLedger::run_sizes() {
+  std::map<std::string, std::int64_t> sizes;
+  history::Rows rows = database_->query("SELECT run, old FROM replacements", {});
+  while (rows.next()) sizes[std::string(rows.bytes(0))] += stored_version(rows.bytes(1)).size;
+  return sizes;
+}
+
+void StoredLedger::erase_run(const std::string& run) {
+  database_->run("DELETE FROM replacements WHERE run = ?", {run});
+}
+
 }  // namespace systole::observer::follow

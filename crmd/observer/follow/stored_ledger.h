@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -47,6 +48,9 @@ class StoredLedger final : public Ledger {
   /// first.
   std::vector<Replacement> replacements(const std::string& key, const std::string& since,
                                         std::size_t most);
+  /// The bytes that each run has replaced.
+  std::map<std::string, std::int64_t> run_sizes();
+  void erase_run(const std::string& run);
 
  private:
   explicit StoredLedger(std::unique_ptr<history::Database> database)

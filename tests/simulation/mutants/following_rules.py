@@ -23,6 +23,7 @@ FOLLOWING_MUTANTS = [
     bug("restored-file-spreads", "recorder", "batch_.flags |= kOlder;", "if (!BUG) batch_.flags |= kOlder;"),
     bug("edit-of-restored-file-spreads", "recorder", "if (!version.has(kOlder)) add", "if (BUG || !version.has(kOlder)) add"),
     never("suspect-change-spreads", "verdict", "change.has(kSuspect)"),
+    never("deletion-on-standby-spreads", "verdict", "change.has(kLost)"),
     never("deletion-of-package-file-spreads", "verdict", "!change.state.exists() && change.has(kOwned)"),
     never("machine-behaviour-spreads", "verdict", "is_behaviour"),
     never("failing-node-spreads", "verdict", "source.node.is_failing"),

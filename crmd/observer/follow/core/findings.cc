@@ -25,7 +25,7 @@ struct Wording {
 };
 
 /// In the order of Reason.
-constexpr std::array<Wording, 22> kWordings = {{
+constexpr std::array<Wording, 23> kWordings = {{
     {"equal", "is equal"},
     {"alike", "differs only as it should"},
     {"data", "is written by a service, so it does not follow"},
@@ -49,6 +49,8 @@ constexpr std::array<Wording, 22> kWordings = {{
     {"own_key",
      "is a private file of $T that was replaced on $S, so it may be a key that each node needs for "
      "itself"},
+    {"deleted_on_standby",
+     "was deleted on $S while that node ran no service, so $T keeps it until you decide"},
     {"older",
      "may have been restored on $S, because it is older than before or on another disk, so it does "
      "not follow to $T"},

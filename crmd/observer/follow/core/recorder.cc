@@ -260,7 +260,10 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
     if (!before.package.empty()) version.package = before.package;
     // The package has dropped the file, or was removed.
     if (before.has(kOwned) && !version.has(kOwned)) version.flags |= kDefault;
+    // Somebody may have tidied or restored a machine that seemed unused.
+    if (!serves_ && !batch_.has_written && !version.has(kDefault)) version.flags |= kLost;
   }
+  batch_.has_written = batch_.has_written || version.state.exists();
   version.flags |= batch_.flags;
   version = successor(row, std::move(version), now);
   if (batch_.restless.contains(key)) version.unrest += 2;

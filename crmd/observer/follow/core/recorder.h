@@ -44,6 +44,8 @@ class Recorder {
   void notice(const std::string& key, bool is_deep);
   /// A service has failed. The changes that wait may be the cause.
   void note_failure();
+  /// Whether the node runs a service.
+  void set_serving(bool serves) { serves_ = serves; }
 
   /// Does a limited amount of work, and returns the keys whose versions have changed.
   std::vector<std::string> work(Now now);
@@ -88,6 +90,7 @@ class Recorder {
     std::vector<std::string> gone;
     std::set<std::string> restless;
     std::uint32_t flags = 0;
+    bool has_written = false;  ///< it has more than deletions
   };
 
   void visit(Now now);
@@ -105,6 +108,7 @@ class Recorder {
   Scope scope_;
   Scope scanned_;
   bool is_scanning_ = true;
+  bool serves_ = false;
   std::size_t visited_ = 0;             ///< the keys of the present scan
   std::map<std::string, bool> visits_;  ///< whether each is deep
   /// For each folder whose recorded keys are being checked, the last one that was.

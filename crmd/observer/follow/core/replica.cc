@@ -39,6 +39,7 @@ Replica::Replica(const Recorder::Context& context)
 
 void Replica::set_facts(NodeFacts facts) {
   facts.name = context_.node;
+  recorder_.set_serving(facts.serves);
   if (std::exchange(facts_, facts) != facts) review_all_differences();
 }
 

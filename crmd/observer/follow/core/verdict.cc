@@ -71,6 +71,7 @@ Reason judge_change(Side source, Side target, bool is_behaviour) {
   if (!change.state.exists() && change.has(kOwned)) return Reason::kPackageFileDeleted;
   if (change.has(kOlder)) return Reason::kOlder;
   if (change.has(kSuspect)) return Reason::kSuspect;
+  if (change.has(kLost)) return Reason::kDeletedOnStandby;
   if (replaces_own_key(source, target)) return Reason::kOwnKey;
   if (change.unrest > kMostUnrest) return Reason::kRestless;
   if (names_own_node(source, target)) return Reason::kNamesNode;

@@ -44,6 +44,7 @@ enum class Reason : std::uint8_t {
   kRestless,
   kSuspect,
   kOwnKey,
+  kDeletedOnStandby,
   kOlder,
   kPackageFileDeleted,
   kNeverAgreed,

@@ -54,6 +54,7 @@ struct Version {
     kDefault = 1U << 5,  ///< a package has installed or generated it
     kOwned = 1U << 6,    ///< the package lists this very path
     kJob = 1U << 7,      ///< it has a cron job that would run on every node that has it
+    kLost = 1U << 8,     ///< a node without a service has deleted it, and changed nothing beside it
   };
 
   std::uint64_t id = 0;

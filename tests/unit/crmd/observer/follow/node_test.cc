@@ -186,6 +186,32 @@ TEST_F(RealFiles, ReplacedVersionIsKept_AndTheCopyHasTheSameState) {
   EXPECT_EQ(text_of(base::cat("/state/replaced/", kept[0].run, top, "/to/a")), "old");
 }
 
+TEST_F(RealFiles, OldestKeptVersionsAreDeleted_ByAgeAndBySize) {
+  using std::chrono::days;
+  const auto now = std::chrono::system_clock::now();
+  for (const char* content : {"1", "2", "3", "4", "5", "6", "7", "8"}) {
+    write("/from/a", content);
+    write("/to/a", "0123456789");
+    ASSERT_TRUE(install(plan("/a")));
+    store->end_run();
+  }
+  const std::string by_a_command = top + "/state/replaced/2020-01-01";
+  fs::create_directory(by_a_command);
+  const auto runs_after = [&](days time, std::int64_t most_bytes) {
+    EXPECT_TRUE(ledger->transaction([&] { store->prune(now + time, most_bytes); }));
+    const auto folders = std::distance(fs::directory_iterator(top + "/state/replaced"), {});
+    EXPECT_EQ(std::ssize(ledger->replacements("", "", 20)), folders - 1);
+    return folders - 1;
+  };
+  const std::string newest = ledger->replacements("", "", 1).at(0).run;
+  EXPECT_EQ(runs_after(days(2), 0), 8);
+  EXPECT_EQ(runs_after(days(89), 80), 8);
+  EXPECT_EQ(runs_after(days(4), 75), 7);
+  EXPECT_EQ(runs_after(days(91), 80), 5);
+  EXPECT_EQ(text_of(base::cat("/state/replaced/", newest, top, "/to/a")), "0123456789");
+  EXPECT_TRUE(fs::exists(by_a_command));
+}
+
 TEST_F(RealFiles, NoLinkRedirectsAWriteOrARead) {
   fs::create_directories(top + "/from/site");
   fs::create_directories(top + "/to/site");

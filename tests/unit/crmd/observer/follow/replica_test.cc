@@ -64,10 +64,41 @@ TEST_F(Following, ChangeFollowsInBothDirections_AfterTheQuietTime) {
   world.run(10s);
   EXPECT_EQ(two.content(kConf), "second");
   EXPECT_TRUE(report().services[0].is_complete);
-  two.write(kConf, "");
+  two.write(kConf, "third");
   world.run(50s);
-  EXPECT_EQ(one.content(kConf), "");
+  EXPECT_EQ(one.content(kConf), "third");
+  one.write(kConf, "");
+  world.run(50s);
+  EXPECT_EQ(two.content(kConf), "");
   EXPECT_THAT(world.violations, IsEmpty());
+}
+
+TEST_F(Following, StandbyThatOnlyLosesFiles_DeletesNothingOnTheServingNode) {
+  on_both("/opt/app/index", "page");
+  start();
+  two.write("/opt/app", "");
+  world.run(2min);
+  EXPECT_EQ(one.content("/opt/app/index"), "page");
+  const model::ReadinessFindings findings = report().of_node;
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].repair, "systole files keep --from node1 /opt/app");
+  // A failover does not make the deletion any better.
+  one.change([](NodeFacts& facts) { facts.serves = false; });
+  two.change([](NodeFacts& facts) { facts.serves = true; });
+  world.run(2min);
+  EXPECT_EQ(one.content("/opt/app/index"), "page");
+  one.keep({"/opt/app"});
+  world.run(1s);
+  EXPECT_EQ(two.content("/opt/app/index"), "page");
+}
+
+TEST_F(Following, DeploymentOnTheStandby_AlsoDeletesTheOldRelease) {
+  on_both("/opt/app/old", "page");
+  start();
+  two.write("/opt/app/new", "page");
+  two.write("/opt/app/old", "");
+  world.run(2min);
+  EXPECT_THAT(one.installed, ElementsAre("/opt/app/new", "/opt/app/old"));
 }
 
 TEST_F(Following, Deployment_ArrivesWholeAndDeletesLast) {

@@ -22,6 +22,7 @@ class Life {
   explicit Life(std::uint64_t seed)
       : world_(2 + static_cast<int>(seed % 2), seed), has_one_writer_(seed % 5 == 0) {
     for (const auto& node : world_.nodes) node->write("/etc/a", "as installed");
+    world_[0].facts.serves = true;
     world_.boot_all();
     world_.run(10s);
     for (const auto& node : world_.nodes) node->flushed = node->disk.ledger;
