@@ -1,1 +1,1 @@
-"""Judges a cluster by what its client sees. See "Ordinary faults" and "Sick machines" in doc/measurements.md."""
+"""Judges a cluster by what its client sees. See "Ordinary faults" and "Sick machines" in doc/internals/benchmarks.md."""

@@ -2,7 +2,7 @@
 
 The exit status is 1 if Systole left both nodes off, or had two holders without --stateless. It is also 1 if a mirror lost a
 commit, or was "healthy" for over 30 s while its client was not served, or if a verdict has failed. It is 2 if
-a site could not be set up or repaired, or if a fault had no effect. doc/measurements.md describes the method.
+a site could not be set up or repaired, or if a fault had no effect. doc/internals/benchmarks.md has the method.
 """
 
 import argparse

@@ -1,1 +1,1 @@
-"""Measures what Corosync's seqno_unchanged_const saves and costs. See "Corosync's idle token" in doc/measurements.md."""
+"""Measures what seqno_unchanged_const saves and costs. See "Corosync's idle token" in doc/internals/benchmarks.md."""
