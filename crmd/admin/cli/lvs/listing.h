@@ -26,7 +26,7 @@ struct Update {
   std::uint64_t active_connections = 0;
 };
 
-/// The JSON documents that doc/admin/lvs.md describes.
+/// The JSON documents that doc/api/commands.md describes.
 std::string listing_json(const std::vector<Listing>& listings);
 std::string update_json(const ipvs::Endpoint& server, bool drained,
                         const std::vector<Update>& updates);
