@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Optional
 
 from _compose.containers import RUN_FILE, Container, Failure, Json, run, seconds_left
+from _compose.hooks import Hooks
 
 RESTARTS = RUN_FILE.with_suffix(".restarts-1")
 MOST_RESTARTS = 2
@@ -61,13 +62,16 @@ def fatal_reason(faults: list[Fault], expected: Expected) -> str:
     return next((reasons[name] for name in essential if name in reasons), "")
 
 
-def restart(fault: Fault, create: Callable[[str], None]) -> None:
+def restart(fault: Fault, create: Callable[[str], None], hooks: Hooks) -> None:
     """Touches no other container. `create` creates and starts the missing containers of a service."""
     if fault.container is None:
         create(fault.service)
     else:
+        if fault.container.is_running:
+            hooks.run("pre_stop", fault.container, 0.7)
         grace = min(fault.container.grace_seconds, int(seconds_left(0.5)))
         run("docker", "restart", "-t", str(grace), fault.container.hash, seconds=seconds_left(0.1))
+        hooks.run("post_start", fault.container, 0.1)
 
 
 def recent_restarts(containers: list[Container], faults: list[Fault]) -> dict[str, Json]:
@@ -80,7 +84,8 @@ def recent_restarts(containers: list[Container], faults: list[Fault]) -> dict[st
     return {name: entry for name, entry in stored.items() if name in unproven or time.monotonic() - entry["time"] < CALM_SECONDS}
 
 
-def supervise(containers: list[Container], faults: list[Fault], expected: Expected, create: Callable[[str], None]) -> str:
+def supervise(containers: list[Container], faults: list[Fault], expected: Expected, create: Callable[[str], None],
+              hooks: Hooks) -> str:
     """Restarts the faulty containers. Returns a lasting fault that the project can live with, and raises any other."""
     history = recent_restarts(containers, faults)
     failed = {each.service: each.reason for each in faults if not each.is_by_design}
@@ -98,7 +103,7 @@ def supervise(containers: list[Container], faults: list[Fault], expected: Expect
         if each in lasting and not (each.container and not each.container.is_running and expected[each.service]["retries"]):
             continue
         try:
-            restart(each, create)
+            restart(each, create, hooks)
         except Failure as failure:
             lasting.insert(0, Fault(each.service, f"{each.reason}, and {failure}"))
     if reason := fatal_reason(lasting, expected):

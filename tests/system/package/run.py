@@ -6,7 +6,7 @@ Usage: python3 -m tests.system.package.run --packages DIR --work DIR [--debian 1
 DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
 The tests "upgrade", "upgrade-services", "upgrade-following" and "upgrade-secrets" exist if LAB_RELEASE_6_PACKAGES
-names the folder with the packages of release 0.6.
+names the folder with the packages of release 0.6. The test "compose-hooks" exists if LAB_COMPOSE names Compose 2.36 or later.
 """
 
 import argparse
@@ -21,7 +21,7 @@ from tests.system.package import (bad_days, cluster_commands, containers, fence_
                                   footprint, foreign_cluster, founding, guests, habits, leaks, live, manual, pair, playbook,
                                   reconfiguring, refusals, remote, scenarios, service_upgrade, service_values, services,
                                   streaming, units, witness)
-from tests.system.package import conditions, following, jobs, patient_checks, updates, written_data
+from tests.system.package import compose_hooks, conditions, following, jobs, patient_checks, updates, written_data
 
 TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
@@ -36,7 +36,7 @@ TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.s
          "values": service_values.keep_services_as_values, **service_upgrade.TESTS, **refusals.TESTS,
          "manual": manual.with_ipmi, "manual-witness": manual.with_witness,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
-         **leaks.TESTS, **following.TESTS,
+         **leaks.TESTS, **following.TESTS, **compose_hooks.TESTS,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 
 
