@@ -34,6 +34,15 @@ void add_pause(cib::Values& attributes, NodeCondition& condition) {
   if (is_true(attributes["maintenance"])) condition.pause = kInMaintenance;
 }
 
+/// An address or a mount takes its settings from the CIB, so its failure accuses no changed file.
+bool may_fail_by_a_file(const std::vector<Service>& services, std::string_view id) {
+  return std::ranges::any_of(services, [&](const Service& service) {
+    const auto member = std::ranges::find(service.members, id, &Member::id);
+    return member != service.members.end() && member->kind != Member::Kind::kAddress &&
+           member->kind != Member::Kind::kMount;
+  });
+}
+
 }  // namespace
 
 NodeCondition read_configured_condition(xml::Element configuration, const std::string& node) {
@@ -66,10 +75,7 @@ void add_present_condition(xml::Element node_state, const std::vector<Service>& 
   for (const auto& [name, value] : attributes) {
     if (!name.starts_with(kPrefix) || name.ends_with(model::kStreakSuffix)) continue;
     const std::string id(name.substr(kPrefix.size(), name.find('#') - kPrefix.size()));
-    if (std::ranges::none_of(services, [&](const Service& service) {
-          return std::ranges::contains(service.members, id, &Member::id);
-        }))
-      continue;
+    if (!may_fail_by_a_file(services, id)) continue;
     condition.failures.insert(base::cat(name, " ", value));
     const std::int64_t time = base::parse_integer<std::int64_t>(value).value_or(0);
     if (!active.contains(id) || time > now - kRecoveredSeconds) condition.is_failing = true;

@@ -123,6 +123,11 @@ TEST(NodeCondition, IsFailingUntilTheServiceHasRunForAWhile) {
   EXPECT_TRUE(at(5000, {}).is_failing);
   EXPECT_FALSE(at(5000, {"web"}).is_failing);
   EXPECT_EQ(at(5000, {}).pause, "is drained");
+  NodeCondition of_address;
+  add_present_condition(state->root(), {{"site", {{"web", Member::Kind::kAddress}}}}, {}, 1010,
+                        of_address);
+  EXPECT_FALSE(of_address.is_failing);
+  EXPECT_THAT(of_address.failures, testing::IsEmpty());
 }
 
 /// Copies between two folders of one disk.
