@@ -77,7 +77,7 @@ def follow_page(lab: scenarios.Lab, with_splits: bool = True) -> None:
     """The packages of the first block are installed before the machines boot, because the rack has no mirror."""
     blocks = re.findall(r"^```sh\n# On (.*?)\n(.*?)^```$", PAGE.read_text(), re.M | re.S)
     scenarios.expect([place for place, _ in blocks], ["both nodes"], "the blocks of the page")
-    packages = re.fullmatch(r"apt install \./systole\*\.deb (.*)\n", blocks[0][1])
+    packages = re.fullmatch(r"(?:apt install \./systole\*\.deb|sh /srv/systole/install systole) (.*)\n", blocks[0][1])
     assert packages, blocks[0][1]
     with rack.new_rack(lab, 2, f"{packages[1]} openipmi") as site:
         ipmi.start_devices(site)

@@ -21,9 +21,10 @@ from tests.system.package import (bad_days, cluster_commands, containers, fence_
                                   footprint, foreign_cluster, founding, guests, habits, leaks, live, manual, pair, playbook,
                                   reconfiguring, refusals, remote, scenarios, service_upgrade, service_values, services,
                                   streaming, units, witness)
-from tests.system.package import compose_hooks, conditions, following, jobs, patient_checks, updates, written_data
+from tests.system.package import apt_repository, compose_hooks, conditions, following, jobs, patient_checks, updates, written_data
 
-TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
+TESTS = {**scenarios.TESTS, **footprint.TESTS, **apt_repository.TESTS,
+         "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
          "first": first_cluster.follow_page, "setup": cluster_commands.set_up_cluster, "levels": fence_levels.fence_through_levels,
          "foreign": foreign_cluster.without_names, "foreign-sbd": foreign_cluster.beside_sbd,
