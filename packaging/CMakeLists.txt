@@ -26,7 +26,7 @@ add_custom_command(
   OUTPUT ${output}/stamp
   COMMAND ${CMAKE_COMMAND} -E rm -rf ${output}
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/manual/generate.py
-          --version ${PROJECT_VERSION} --output ${output}
+          --version ${PROJECT_VERSION} --output ${output} --emulator ${CMAKE_CROSSCOMPILING_EMULATOR}
           --daemon-directory ${CMAKE_INSTALL_PREFIX}/${SYSTOLE_DAEMON_DIRECTORY} --settings-directory ${SYSTOLE_SETTINGS_DIRECTORY}
           --daemons ${CMAKE_BINARY_DIR}/bin
           --fence-agents ${CMAKE_SOURCE_DIR}/fencing/agents

@@ -15,8 +15,18 @@ import help_text
 import man_page
 import topics
 
+# In a cross build, the command that runs the compiled programs.
+emulator = []
+
+
+def is_compiled(program):
+    with open(program, "rb") as file:
+        return file.read(4) == b"\x7fELF"
+
 
 def run(*command):
+    if emulator and is_compiled(command[0]):
+        command = (*emulator, *command)
     done = subprocess.run([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL, timeout=60, env=dict(os.environ, LC_ALL="C"))
     return done.returncode, done.stdout.decode()
@@ -59,7 +69,9 @@ def main():
     parser.add_argument("--resource-agents", type=pathlib.Path, required=True, help="the folder with the resource agents")
     parser.add_argument("--native-agents", type=pathlib.Path, nargs="*", default=[], help="the compiled resource agents")
     parser.add_argument("--tools", type=pathlib.Path, nargs="+", required=True)
+    parser.add_argument("--emulator", nargs="*", default=[], help="the command that runs programs of another architecture")
     arguments = parser.parse_args()
+    emulator.extend(arguments.emulator)
     now = int(os.environ.get("SOURCE_DATE_EPOCH", time.time()))
     release = (time.strftime("%Y-%m-%d", time.gmtime(now)), arguments.version)
 
