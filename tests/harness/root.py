@@ -95,6 +95,10 @@ def copy_apt_settings(root):
 class Root:
     """A root file system: what `layers` below have, and its own changes over them."""
 
+    # A root of another architecture needs an emulator before chroot, and more time.
+    launcher: tuple[str, ...] = ()
+    command_seconds = 1800
+
     def __init__(self, folder, name, *layers):
         self.name = name
         self.upper = folder / name / "upper"
@@ -125,7 +129,8 @@ class Root:
         """A shell command in the root; returns its CompletedProcess."""
         clean = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LC_ALL": "C.UTF-8", "TERM": "dumb",
                  "DEBIAN_FRONTEND": "noninteractive"}
-        return run("chroot", self.path, "sh", "-c", command, check=check, env=dict(clean, **environment))
+        return run(*self.launcher, "chroot", self.path, "sh", "-c", command, check=check, env=dict(clean, **environment),
+                   timeout=self.command_seconds)
 
     def output(self, command, **environment):
         return self.run(command, **environment).stdout.strip()

@@ -181,6 +181,18 @@ long_stock() { # the README's cluster on a stock Debian 13 in QEMU, with faults 
     python3 -m tests.system.stock.run --packages "$(package_folder 13)"
 }
 
+long_arm64() { # the unit tests under qemu-user, and the README's cluster with an arm64 node beside an amd64 one in QEMU
+    (verb_package --debian 13 --arch arm64)
+    local tree=build/arm64/tree
+    copy_sources $tree
+    cp -a $tree/packaging/debian $tree/debian
+    CCACHE_DIR=$(ccache -k cache_dir) DEB_BUILD_OPTIONS="nocheck parallel=$jobs" \
+        go_on in_cross_root 13 $tree --emulate sh tests/system/arm64/unit_tests.sh "$jobs"
+    (verb_package --debian 13)
+    install_packages debootstrap e2fsprogs iproute2 openssh-client python3 qemu-system-arm qemu-system-x86 qemu-utils
+    python3 -m tests.system.arm64.run --amd64 "$(package_folder 13)" --arm64 "$(package_folder 13 arm64)"
+}
+
 long_witness() { # faults of a web server and of a mirror whose only fence device is a witness
     (verb_package)
     local days=(./dev bench days --packages build/package --device witness)

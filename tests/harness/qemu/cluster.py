@@ -39,9 +39,9 @@ class Login:
 
     def command(self, line: str) -> list[str]:
         """The host's command line that runs a line of the user's shell."""
-        lab = self.guest.lab
-        return ["ip", "netns", "exec", lab.switch, "env", "TERM=dumb", "ssh", "-tt", "-F", "none", "-i", str(lab.image.ssh_key),
-                "-oIdentityAgent=none", "-oLogLevel=quiet", f"-oUserKnownHostsFile={lab.image.ssh_key.with_name('known_hosts')}",
+        lab, key = self.guest.lab, self.guest.image.ssh_key
+        return ["ip", "netns", "exec", lab.switch, "env", "TERM=dumb", "ssh", "-tt", "-F", "none", "-i", str(key),
+                "-oIdentityAgent=none", "-oLogLevel=quiet", f"-oUserKnownHostsFile={key.with_name('known_hosts')}",
                 "-oKexAlgorithms=curve25519-sha256", f"admin@{self.guest.shell_address}", line]
 
 
@@ -61,8 +61,8 @@ class Cluster(labs.Lab):
 
     def __init__(self, name: str, work: str | pathlib.Path) -> None:
         """`work` is the folder of the roots for Debian 13."""
-        super().__init__(name, count=2)
         self.image = Image(pathlib.Path(work).resolve())
+        super().__init__(name, count=2)
         self.witness = Witness(self)
         self.guests: list[Guest] = [*self.nodes, self.witness]
 

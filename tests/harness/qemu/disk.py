@@ -34,12 +34,11 @@ class Disk:
         """QEMU's name for the device."""
         return f"{self.bus}-disk{self.slot}"
 
-    @property
-    def link(self) -> str:
+    def link(self, pci_bus: str) -> str:
         """The link that udev makes for its slot."""
         if self.bus == "scsi":
-            return f"/dev/disk/by-path/pci-0000:00:{SCSI_PCI_SLOT:02x}.0-scsi-0:0:{self.slot}:0"
-        return f"/dev/disk/by-path/pci-0000:00:{FIRST_VIRTIO_PCI_SLOT + self.slot:02x}.0"
+            return f"/dev/disk/by-path/{pci_bus}:{SCSI_PCI_SLOT:02x}.0-scsi-0:0:{self.slot}:0"
+        return f"/dev/disk/by-path/{pci_bus}:{FIRST_VIRTIO_PCI_SLOT + self.slot:02x}.0"
 
     def device(self) -> dict[str, Any]:
         """The properties for QEMU's -device and device_add."""
@@ -82,7 +81,7 @@ class DiskBay:
                 self.guest.qmp("blockdev-add", block_device(medium))
         if self.guest.is_on():
             self.guest.qmp("device_add", disk.device())
-            self.guest.run("udevadm", "wait", f"--timeout={PLUG_SECONDS}", disk.link)
+            self.guest.run("udevadm", "wait", f"--timeout={PLUG_SECONDS}", disk.link(self.guest.pci_bus))
         (self.guest.directory / f"{disk.qemu_id}.plugged").write_text(json.dumps(dataclasses.asdict(disk)))
 
     def unplug(self, disk: Disk) -> None:
@@ -90,7 +89,7 @@ class DiskBay:
         (self.guest.directory / f"{disk.qemu_id}.plugged").unlink()
         if self.guest.is_on():
             self.guest.qmp("device_del", {"id": disk.qemu_id})
-            self.guest.run("udevadm", "wait", "--removed", f"--timeout={PLUG_SECONDS}", disk.link)
+            self.guest.run("udevadm", "wait", "--removed", f"--timeout={PLUG_SECONDS}", disk.link(self.guest.pci_bus))
             labs.wait_until(
                 lambda: all(each["name"] != disk.qemu_id for each in self.guest.qmp("qom-list", DEVICES)),
                 PLUG_SECONDS, f"{self.guest.name} releases {disk.qemu_id}", 0.2)

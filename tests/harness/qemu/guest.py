@@ -10,6 +10,7 @@ from typing import Any
 from tests.harness import lab as labs
 from tests.harness.qemu import qmp
 from tests.harness.qemu.disk import SCSI_PCI_SLOT, DiskBay
+from tests.harness.qemu.image import Image
 from tests.harness.uml import machines, mirror_machines
 
 BOOT_SECONDS = 600
@@ -25,10 +26,14 @@ class Guest(mirror_machines.MirrorNode):
     kind = "node"
     memory_mib = 768
     command_seconds = 300
+    emulator: tuple[str, ...] = ("qemu-system-x86_64",)
+    serial_port = "ttyS0"
+    pci_bus = "pci-0000:00"  # in the names of /dev/disk/by-path
 
     def __init__(self, lab: labs.Lab, number: int) -> None:
         super().__init__(lab, number)
         self.disks = DiskBay(self)
+        self.image: Image = self.lab.image
 
     @property
     def shell_address(self) -> str:
@@ -57,20 +62,20 @@ class Guest(mirror_machines.MirrorNode):
     def make_disk(self) -> None:
         if not self.directory.exists():
             self.directory.mkdir()
-            labs.run("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", self.lab.image.disk(self.kind),
+            labs.run("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", self.image.disk(self.kind),
                      self.directory / "system.qcow2")
             self.choose_kernel("stable")
 
     def choose_kernel(self, kernel: str) -> None:
         """The next start() boots the kernel "stable" or "backports"."""
-        for name, target in zip(("vmlinuz", "initrd"), self.lab.image.boot_files(kernel)):
+        for name, target in zip(("vmlinuz", "initrd"), self.image.boot_files(kernel)):
             (self.directory / name).unlink(missing_ok=True)
             (self.directory / name).symlink_to(target)
 
     def kernel_command(self) -> list[str]:
-        words = ["qemu-system-x86_64", "-accel", "tcg", "-nodefaults", "-display", "none", "-m", str(self.memory_mib),
+        words = [*self.emulator, "-accel", "tcg", "-nodefaults", "-display", "none", "-m", str(self.memory_mib),
                  "-kernel", "vmlinuz", "-initrd", "initrd", "-serial", "stdio", "-qmp", "unix:qmp,server=on,wait=off",
-                 "-append", f"root=LABEL=system ro quiet console=ttyS0 {FAST_BOOT} systemd.hostname={self.name}"
+                 "-append", f"root=LABEL=system ro quiet console={self.serial_port} {FAST_BOOT} systemd.hostname={self.name}"
                             f" systemd.setenv=LAB_SHELL_ADDRESS={self.shell_address}",
                  "-device", "virtio-rng-pci,addr=6", "-device", f"virtio-scsi-pci,addr={SCSI_PCI_SLOT}",
                  # The host's cache outlives QEMU, so a flush need not wait for the host's disk.

@@ -3,9 +3,12 @@
 import dataclasses
 import pathlib
 import shutil
+import tempfile
 import time
+from collections.abc import Callable
 
 from tests.harness import lab as labs
+from tests.harness import repository
 from tests.harness import root as roots
 from tests.harness.devices import ipmi
 from tests.harness.uml import image as lab_image
@@ -13,6 +16,7 @@ from tests.harness.uml import image as lab_image
 DEBIAN = "13"
 BACKPORTS = f"{roots.CODENAMES[DEBIAN]}-backports"
 KERNEL = "linux-image-amd64"
+INSTALL_SECONDS = 7200
 # The parts of an installed server that a cluster comes into contact with.
 SYSTEM = ("systemd-sysv", "udev", "dbus", "apparmor", "initramfs-tools", "zstd", "linux-sysctl-defaults", "ifupdown", "ifenslave",
           "iproute2", "netbase", "procps", "kmod", "e2fsprogs", "xfsprogs", "lvm2", "openssh-server", "sudo", "python3")
@@ -54,27 +58,46 @@ class Image:
     def install(self, packages: list[pathlib.Path]) -> None:
         """Makes the files that are missing or outdated."""
         with lab_image.locked(self.work):
-            roots.made(self.work, "stock-node", self._system_layers(), [package.read_bytes() for package in packages],
-                       lambda root: self._fill_node(root, packages))
+            self.layer("stock-node", self._system_layers(), [package.read_bytes() for package in packages],
+                       lambda root: self._fill_node(root, packages[0].parent))
+
+    def base(self) -> pathlib.Path:
+        """A minimal Debian."""
+        return roots.make_base(self.work, DEBIAN)
+
+    def layer(self, name: str, layers: list[pathlib.Path], inputs: list[bytes],
+              fill: Callable[[roots.Root], None]) -> list[pathlib.Path]:
+        """See roots.made()."""
+        return roots.made(self.work, name, layers, inputs, fill)
+
+    def install_kernels(self, root: roots.Root) -> None:
+        """The link /vmlinuz leads to the last kernel, and /vmlinuz.old to the one before."""
+        root.install(KERNEL)
+        root.install("--target-release", BACKPORTS, KERNEL)
 
     def _system_layers(self) -> list[pathlib.Path]:
         # The month is an input, so that the tests meet new kernels.
         inputs = [text.encode() for text in (*SYSTEM, *SERVICES, SMALL_INITRAMFS, time.strftime("%Y-%m"))]
-        debian = roots.made(self.work, "stock-debian", [roots.make_base(self.work, DEBIAN)], inputs, install_debian)
-        return roots.made(self.work, "stock-witness", debian, [CUSTOMIZE.read_bytes(), NODE_SHELL.read_bytes()],
-                          self._fill_witness)
+        debian = self.layer("stock-debian", [self.base()], inputs, self._fill_debian)
+        return self.layer("stock-witness", debian, [CUSTOMIZE.read_bytes(), NODE_SHELL.read_bytes()], self._fill_witness)
+
+    def _fill_debian(self, root: roots.Root) -> None:
+        prepare_apt(root)
+        root.install(*SYSTEM, *SERVICES)
+        root.run(SMALL_INITRAMFS)
+        self.install_kernels(root)
 
     def _fill_witness(self, root: roots.Root) -> None:
         shutil.copy(NODE_SHELL, root.file("/usr/local/sbin"))
         root.run(CUSTOMIZE.read_text(encoding="utf-8"), PASSWORD=ipmi.PASSWORD)
         write_disk(root, self.disk("witness"))
 
-    def _fill_node(self, root: roots.Root, packages: list[pathlib.Path]) -> None:
+    def _fill_node(self, root: roots.Root, packages: pathlib.Path) -> None:
         prepare_apt(root)
-        for package in packages:
-            shutil.copy(package, root.file("/run"))
-        # Unlike Root.install(), this includes the recommended packages, as the manual's command does.
-        root.run("apt-get install -y -q /run/*.deb")
+        with tempfile.TemporaryDirectory() as home:
+            repository.publish(root.file(repository.FOLDER), pathlib.Path(home), f"debian{DEBIAN}={packages}")
+        # Unlike Root.install(), the manual's command includes the recommended packages.
+        root.run(f"sh {repository.FOLDER}/install systole -y -q")
         write_disk(root, self.disk("node"))
 
 
@@ -84,15 +107,6 @@ def prepare_apt(root: roots.Root) -> None:
     roots.add_source(root.path, BACKPORTS)
     roots.run("mount", "-o", "remount,bind,ro", root.file("/proc"))
     root.run("apt-get update -q")
-
-
-def install_debian(root: roots.Root) -> None:
-    """Installs all but Systole. The link /vmlinuz leads to the last kernel, and /vmlinuz.old to the one before."""
-    prepare_apt(root)
-    root.install(*SYSTEM, *SERVICES)
-    root.run(SMALL_INITRAMFS)
-    root.install(KERNEL)
-    root.install("--target-release", BACKPORTS, KERNEL)
 
 
 def write_disk(root: roots.Root, disk: pathlib.Path) -> None:

@@ -48,7 +48,7 @@ class Disks(StockTest):
         def assert_own_disks():
             self.assertEqual([self.text_of("one"), self.text_of("two")], ["one", "two"])
             for node in self.nodes:
-                self.assertEqual({disk.medium: holder(node, disk.link) for disk in node.disks},
+                self.assertEqual({disk.medium: holder(node, disk.link(node.pci_bus)) for disk in node.disks},
                                  {"mail": "drbd0", "one": "drbd1", "two": "drbd2"})
 
         for slot, name, path in ((1, "one", "/dev/vda"), (2, "two", "/dev/vdb")):
@@ -85,7 +85,7 @@ class Disks(StockTest):
         self.assert_whole()
         for node in self.nodes:
             # Both paths have the same serial number, so udev may give its link to either.
-            self.assertCountEqual([holder(node, disk.link) for disk in node.disks], ["drbd0", ""])
+            self.assertCountEqual([holder(node, disk.link(node.pci_bus)) for disk in node.disks], ["drbd0", ""])
 
     def test_disks_with_different_names_and_sectors_carry_xfs(self):
         self.nodes[0].disks.plug(Disk("files", "scsi", 2, mib=XFS_MIB))

@@ -1,0 +1,1 @@
+"""Tests on a stock Debian 13 in QEMU; see doc/internals/stock.md."""
