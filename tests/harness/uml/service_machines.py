@@ -39,7 +39,7 @@ systole() {
 # The fence device of the lab has no address and no login. A node that it has fenced boots again.
 FENCE_DEVICE = (r"ipmilan node1=\S+ node2=\S+ username=\S+", "netns socket=/power.socket node1=node1 node2=node2")
 # The machines' disk has Systole's packages already.
-OWN_PACKAGES = (r"\./systole\*\.deb", "systole")
+OWN_PACKAGES = ("sh /srv/systole/install", "apt install")
 SUBSTITUTIONS = (FENCE_DEVICE, OWN_PACKAGES)
 
 
