@@ -1,5 +1,5 @@
 // A library for LD_PRELOAD that counts the bytes which a process has allocated and not freed.
-// allocations.py reads the count from outside.
+// census.py reads the count from outside.
 //
 // mallinfo2() would need a thread or a signal in the process, and it counts the freed blocks in
 // glibc's thread caches as used.

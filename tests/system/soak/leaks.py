@@ -1,12 +1,14 @@
-"""Keeps two nodes with a witness and a dashboard busy, and fails if a daemon grows during the second half of the run.
+"""Keeps two nodes with a witness and a dashboard busy, and fails if a process grows during the second half of the run.
 
 An operation is one run of a resource agent, which the agent counts itself. Each round moves all services, lets one fail,
 cleans it up, adds or removes another, changes an attribute with an alert, and reads the status, the history and the metrics.
+The processes that need systemd, DRBD or IPVS have a run of their own, with --mirror.
 """
 
 import argparse
 import collections
-import dataclasses
+import contextlib
+import os
 import pathlib
 import signal
 import sys
@@ -18,15 +20,12 @@ from tests.harness.uml import machines
 from tests.system.cluster import switch_witness
 from tests.system.cluster.node_dashboard import NodeDashboard
 from tests.system.cluster.scale_cluster import ScaleLab
-from tests.system.soak import allocations, observe
+from tests.system.soak import census, growth, leaks_mirror, observe
 from tests.system.soak.cluster import BEFORE_MANAGER
 from tests.system.soak.steps import MANAGER_DAEMONS
 
 SERVICES = [f"service{number}" for number in range(20)]
-DAEMONS = (*MANAGER_DAEMONS, "systole-guard")
-PRELOAD = f"LD_PRELOAD=/srv/{allocations.LIBRARY}"
-MEMORY_LIMIT = 0.02
-WINDOW = 60  # samples; a recorder fills the cache of SQLite and frees it again every few seconds
+PRELOAD = f"LD_PRELOAD=/srv/{census.LIBRARY}"
 AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE.state
 echo "$1" >>/srv/operations
@@ -37,6 +36,9 @@ case $1 in
     monitor) [ -s "$state" ] || exit 7 ;;
 esac
 """
+ADDRESS = """<primitive id="service-address" class="ocf" provider="systole" type="ip">
+<instance_attributes id="values"><nvpair id="ip" name="ip" value="{}.100"/></instance_attributes>
+<operations><op id="address-monitor" name="monitor" interval="3s" timeout="60s"/></operations></primitive>"""
 ALERT = '<alerts><alert id="log" path="/srv/alert"><select><select_attributes/></select></alert></alerts>'
 
 
@@ -44,61 +46,39 @@ class Lab(ScaleLab, operated.OperatedLab):
     """Its token comes to rest early, and its nodes start guards."""
 
 
-@dataclasses.dataclass(frozen=True)
-class Sample:
-    """What a daemon holds."""
-
-    allocated_bytes: int
-    memory_kib: int  # anonymous memory, including what the allocator keeps
-    descriptors: int
-
-
 def service(name):
     """XML of a primitive."""
     return cluster.dummy(name, "ocf:soak:Service", "3s")
 
 
-def level(samples: list[Sample]) -> Sample:
-    """What a daemon holds between requests, at the end of these samples."""
-    return Sample(*map(min, zip(*map(dataclasses.astuple, samples[-WINDOW:]))))
-
-
-def compare(name: str, before: Sample, after: Sample) -> bool:
-    """Prints the change of a daemon's level, and returns whether it is within the limits."""
-    # The daemons allocate megabytes of buffers that they hardly touch. Those must not raise the limit.
-    growth = (after.allocated_bytes - before.allocated_bytes) / min(before.allocated_bytes, before.memory_kib * 1024)
-    is_level = after.descriptors <= before.descriptors and growth <= MEMORY_LIMIT
-    print(f"{name:28} {before.allocated_bytes:8} to {after.allocated_bytes:8} bytes allocated ({growth:+.1%}), "
-          f"{before.memory_kib} to {after.memory_kib} KiB anonymous, "
-          f"{before.descriptors} to {after.descriptors} descriptors{'' if is_level else '  FAILED'}")
-    return is_level
-
-
 class Workload:
-    """The running cluster, and the samples of its daemons."""
+    """The running cluster, and the samples of its processes."""
 
-    def __init__(self, lab):
+    # The run fails if it does not find these, because its workload would have lost its purpose.
+    needed_programs = (*MANAGER_DAEMONS, "systole-guard", "systole-observer", "systole-tickler", "systole-dashboard")
+
+    def __init__(self, lab, stage, operations_per_second):
         self.nodes = lab.nodes
+        self.operations_per_second = operations_per_second
         self.rounds = 0
-        self.samples = collections.defaultdict(list)
-        library = allocations.build(lab.directory).read_bytes()
+        self.sampler = growth.Sampler()
+        library = growth.build_counter(lab.directory).read_bytes()
+        programs = [f"/{path.relative_to(stage)}" for path in stage.rglob("*") if path.is_file() and os.access(path, os.X_OK)]
         for node in self.nodes:
             node.install("Service", AGENT)
-            node.install(allocations.LIBRARY, library)
+            node.install(census.LIBRARY, library)
             node.install("before-manager",
                          f"export {PRELOAD}\n{BEFORE_MANAGER}{observe.read(node.directory / 'srv/before-manager')}")
             node.boot()
             machines.prefer(node.init_pid)
+            self.sampler.prepare(node, programs)
         first = self.nodes[0]
         labs.wait_until(lambda: first.run("systole status", check=False).stdout.count(" online ") == 2, 120, "both are online", 1)
-        text = cluster.configuration("".join(map(service, SERVICES)), count=2).replace("<nodes>", ALERT + "<nodes>")
+        resources = "".join(map(service, SERVICES)) + ADDRESS.format(lab.subnet)
+        text = cluster.configuration(resources, count=2).replace("<nodes>", ALERT + "<nodes>")
         first.run("cibadmin", "--replace", "--scope", "configuration", "--xml-text", text)
         switch_witness.enable(first)
         self.dashboard = NodeDashboard(first, "--user", "hacluster", variables=[PRELOAD])
-        # On a fast machine, a node is online before the lab's script has started its guard.
-        labs.wait_until(lambda: all(set(DAEMONS) <= observe.programs(node).keys() for node in self.nodes), 60, "all daemons run")
-        self.pids = {f"{name} on {node.name}": observe.programs(node)[name] for node in self.nodes for name in DAEMONS}
-        self.pids[f"systole-dashboard on {first.name}"] = observe.children(self.dashboard.process.pid)[0]
 
     def operations(self):
         """How often each action has run."""
@@ -126,22 +106,51 @@ class Workload:
             if failing.encode() not in self.dashboard.read(path):
                 raise labs.LabError(f"the dashboard's {path} lacks {failing}")
         self.rounds += 1
-        for name, pid in self.pids.items():
-            if not (usage := observe.usage(pid)):
-                raise labs.LabError(f"{name} has ended")
-            self.samples[name].append(Sample(allocations.allocated_bytes(pid), usage.memory_kib, usage.descriptors))
+        self.sampler.sample(self.nodes)
 
-    def run(self, seconds, operations):
-        """Spreads the operations over the time, or over more if the machine is slow. Returns the daemons' levels."""
+    def run(self, seconds):
+        """Spreads the operations over the time, or over more if the machine is slow."""
         began, before = time.monotonic(), self.operations().total()
+        # A node holds more while it serves, so a level needs a round with each role.
+        for _ in self.nodes:
+            self.run_round()
         while True:
-            elapsed, done = (time.monotonic() - began) / seconds, (self.operations().total() - before) / operations
+            elapsed = (time.monotonic() - began) / seconds
+            done = (self.operations().total() - before) / (seconds * self.operations_per_second)
             if elapsed >= 1 and done >= 1:
-                return {name: level(samples) for name, samples in self.samples.items()}
+                return
             if done < elapsed + 0.02:
                 self.run_round()
             else:
                 time.sleep(1)
+
+    def summary(self):
+        """What has been done so far."""
+        return f"{self.rounds} rounds, {self.operations().total()} operations"
+
+
+@contextlib.contextmanager
+def running(name, stage, operations_per_second):
+    """Two nodes in namespaces."""
+    # A long token timeout lets the run share the machine with other tests.
+    with Lab(name, stage, count=2, token=15_000, manager="/srv/manager", quorum="    two_node: 1\n") as lab:
+        switch_witness.start(lab)
+        yield Workload(lab, stage, operations_per_second)
+
+
+def judge(workload, seconds):
+    """Runs a workload, and returns whether all processes end at the levels that they had after half of the time."""
+    began, tenths = time.monotonic(), []
+    for _ in range(10):
+        workload.run(seconds / 10)
+        tenths.append(workload.sampler.levels())
+        print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.summary()}, KiB allocated/resident:",
+              *(f"{each.allocated_bytes // 1024}/{each.memory_kib}" for each in tenths[-1].values()), flush=True)
+    verdicts = [growth.compare(name, tenths[4].get(name), level) for name, level in tenths[9].items()]
+    missing = sorted(set(workload.needed_programs) - workload.sampler.programs)
+    if missing:
+        print("FAILED: no sample of", ", ".join(missing))
+    return all(verdicts) and not missing
 
 
 def main():
@@ -150,22 +159,20 @@ def main():
     parser.add_argument("--stage", type=pathlib.Path, default="build/stage", help="installed tree of this project")
     parser.add_argument("--minutes", type=int, default=120, help="(default: 120)")
     parser.add_argument("--operations", type=int, default=100_000, help="(default: 100000)")
-    parser.add_argument("--lab", default="soak-leaks", help="name of the lab: two runs at a time need two")
+    parser.add_argument("--lab", help="name of the lab: two runs of one kind at a time need two")
+    parser.add_argument("--mirror", action="store_true", help="run the packages with a mirror, on user-mode Linux")
+    parser.add_argument("--packages", type=pathlib.Path, default="build/package", help="the .deb files for --mirror")
+    parser.add_argument("--work", type=pathlib.Path, default="build/roots", help="keeps the image for --mirror")
     args = parser.parse_args()
-    if min(args.minutes, args.operations) < 1:
-        parser.error("--minutes and --operations must be positive")
+    seconds = 60 * args.minutes
+    if seconds < 3 * growth.LASTING_SECONDS or args.operations < 1:
+        parser.error("--minutes must be at least 3, and --operations must be positive")
+    if args.mirror and not any(args.packages.glob("systole*.deb")):
+        parser.error(f"no packages in {args.packages}: ./dev package builds them")
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
-    # A long token timeout lets the run share the machine with other tests.
-    with Lab(args.lab, args.stage.resolve(), count=2, token=15_000, manager="/srv/manager", quorum="    two_node: 1\n") as lab:
-        switch_witness.start(lab)
-        workload, began, tenths = Workload(lab), time.monotonic(), []
-        for _ in range(10):
-            tenths.append(workload.run(6 * args.minutes, args.operations / 10))
-            print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.operations().total():7} operations, KiB allocated:",
-                  *(sample.allocated_bytes // 1024 for sample in tenths[-1].values()), flush=True)
-        print(f"{workload.rounds} rounds:", ", ".join(f"{count} {name}" for name, count in workload.operations().most_common()))
-        verdicts = [compare(name, tenths[4][name], tenths[9][name]) for name in workload.pids]
-    return 0 if all(verdicts) else 1
+    with (leaks_mirror.running(args.lab or "soak-mirror", args.packages, args.work) if args.mirror else
+          running(args.lab or "soak-leaks", args.stage.resolve(), args.operations / seconds)) as workload:
+        return 0 if judge(workload, seconds) else 1
 
 
 if __name__ == "__main__":
