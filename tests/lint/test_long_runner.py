@@ -6,8 +6,17 @@ import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
+RANDOM_STAGES = """
+long_range() { # tries several seeds
+    go_on try_new_seeds sh range "$(first_seed)"
+}
+long_whole() { # tries one seed, and prints no replay
+    go_on try_new_seeds sh seed "$(first_seed)"
+}
+"""
 STAGES = """
 long_a_good() { # passes
     echo ran >>count
@@ -62,3 +71,19 @@ class LongRunner(unittest.TestCase):
     def test_a_stage_runs_alone(self):
         self.assertEqual(self.results(0, "a-good"), ["passed", "run", "run"])
         self.assertEqual(self.results(1, "unknown"), [])
+
+    def test_a_failed_seed_is_replayed_until_it_is_fixed(self):
+        stages = self.root / "tests/harness/long/stages.sh"
+        stages.write_text(stages.read_text() + RANDOM_STAGES)
+        listed = stages.with_name("failed_seeds.txt")
+        listed.write_text("# a comment\n")
+        (self.root / "seed").write_text('[ "$1" != 7 ] || [ -e fixed ]\n')
+        (self.root / "range").write_text('sh seed "$1" || { echo "  replay: sh seed $1 --verbose"; exit 1; }\n')
+        for stage in ("range", "whole"):
+            for seed, status in (("6", 0), ("7", 1), ("7", 1), ("8", 1)):
+                with self.subTest(stage=stage, seed=seed), mock.patch.dict(os.environ, SYSTOLE_FIRST_SEED=seed):
+                    self.results(status, stage)
+        self.assertEqual(listed.read_text(), "# a comment\nrange sh seed 7\nwhole sh seed 7\n")
+        (self.root / "fixed").touch()
+        with mock.patch.dict(os.environ, SYSTOLE_FIRST_SEED="8"):
+            self.results(0, "range", "whole")

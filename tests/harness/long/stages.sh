@@ -3,22 +3,29 @@
 # The stages of `./dev long`, in their order. Each builds what it needs, so that it can run alone. A function long_a_b is the stage
 # a-b, and the comment behind its name is its description.
 
+# shellcheck source=tests/harness/long/seeds.sh
+. tests/harness/long/seeds.sh
+
 list_stages() { sed -n 's/^long_\([a-z0-9_]*\)() { # \(.*\)$/\1\t\2/; T; y/_/-/; p' tests/harness/long/stages.sh; }
 
 run_inside() {
     # Several stages test the same packages.
     # shellcheck disable=SC2034  # ./dev reads it.
     reuse_packages=1
+    running_stage=$1
+    local listed words
+    listed=$(listed_seeds "$1")
     "long_${1//-/_}"
+    # The stage has built the programs for these.
+    while read -ra words; do
+        [ ${#words[@]} = 0 ] || go_on replay_seed "${words[@]}"
+    done <<<"$listed"
     [ -z "$failed_tests" ] || die "these tests have failed:$failed_tests"
 }
 
 # Runs a test whose failure fails the stage, but does not end it.
 failed_tests=''
 go_on() { "$@" || failed_tests+=$'\n'"    $*"; }
-
-# Each commit has seeds of its own. A repetition on the same commit meets the same failures, so it cannot pass by luck.
-first_seed() { echo "${SYSTOLE_FIRST_SEED:-$((16#$(git rev-parse HEAD | cut -c 1-7)))}"; }
 
 prepare_clusters() {
     verb_deps "${test_packages[@]}" debootstrap
@@ -70,7 +77,7 @@ long_unit() { # the unit tests with GCC; then the slow ones and those with the l
 # The first seeds are known to pass, so a failure there is a regression. A fifth as many new ones look for unknown bugs.
 simulate() {
     go_on build/release/bin/systole-sim --seeds "$1" "${@:2}"
-    go_on build/release/bin/systole-sim --first "$(first_seed)" --seeds $(($1 / 5)) "${@:2}"
+    go_on try_new_seeds build/release/bin/systole-sim --first "$(first_seed)" --seeds $(($1 / 5)) "${@:2}"
 }
 
 long_simulation() { # 7,300 known and 1,460 new simulated clusters, with every quorum mode
@@ -98,7 +105,7 @@ long_scheduler() { # the properties of 100,000 known and 100,000 new clusters, a
     build release policy_properties policy_takeovers
     go_on build/release/bin/policy_properties --clusters 100000
     # doc/internals/simulation.md derives the ceiling.
-    go_on build/release/bin/policy_properties --first "$(first_seed)" --clusters 100000 --ceiling 25
+    go_on try_new_seeds build/release/bin/policy_properties --first "$(first_seed)" --clusters 100000 --ceiling 25
     build/release/bin/policy_takeovers
 }
 
@@ -130,7 +137,7 @@ long_upgrade() { # rolling upgrades from release 0.6
 long_generated() { # imports beside keepalived on new generated set-ups
     prepare_clusters
     python3 -m unittest tests.system.generated.keepalived.test_excuses
-    python3 -m tests.system.generated.run keepalived --stage build/stage --first "$(first_seed)" --seeds 30
+    go_on try_new_seeds python3 -m tests.system.generated.run keepalived --stage build/stage --first "$(first_seed)" --seeds 30
 }
 
 long_packages_12() { # the packages on Debian 12
@@ -214,19 +221,27 @@ long_month() { # a month in the life of an office server with its recipes, and s
 
 long_soak() { # the audits of the exerciser, and 50 of its steps on two nodes and on five
     go_on ./dev soak --self-test
-    ./dev soak --seed "$(first_seed)" --steps 50
+    go_on try_new_seeds ./dev soak --seed "$(first_seed)" --steps 50
 }
 
-long_leaks() { # 100,000 operations in two hours
-    ./dev soak leaks
+long_leaks() { # 100,000 operations in two hours, and a mirror beside them
+    (verb_package)
+    install_packages debootstrap e2fsprogs iproute2 nftables python3
+    python3 -m tests.system.soak.leaks --mirror >build/long/leaks-mirror.log 2>&1 &
+    local mirror=$!
+    go_on ./dev soak leaks
+    go_on wait "$mirror"
+    cat build/long/leaks-mirror.log
 }
 
 long_year_ipmi() { # 50 faults and tasks on one cluster with IPMI
-    verb_soak year --device ipmi --seed "$(first_seed)"
+    (verb_package)
+    go_on try_new_seeds ./dev soak year --packages build/package --device ipmi --seed "$(first_seed)"
 }
 
 long_year_witness() { # the same with a witness
-    verb_soak year --device witness --seed "$(first_seed)"
+    (verb_package)
+    go_on try_new_seeds ./dev soak year --packages build/package --device witness --seed "$(first_seed)"
 }
 
 long_rpm() { # the RPMs, with rpmlint

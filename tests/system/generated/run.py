@@ -45,7 +45,8 @@ def check_seeds(subject: str, stage: pathlib.Path, seeds: Sequence[int], jobs: i
 def describe_failure(subject: str, stage: pathlib.Path, seed: int, report: Report) -> str:
     """The failures of a seed, and the command that replays it."""
     lines = [f"seed {seed}: {kind}: {details}" for kind, details in report.failures]
-    return "\n".join([*lines, f"    python3 -m tests.system.generated.run {subject} --stage {stage} --seed {seed} --verbose"])
+    replay = f"python3 -m tests.system.generated.run {subject} --stage {stage} --seed {seed} --verbose"
+    return "\n".join([*lines, f"  replay: {replay}"])
 
 
 def print_summary(reports: list[Report]) -> None:
