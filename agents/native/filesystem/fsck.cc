@@ -8,6 +8,7 @@
 #include <csignal>
 #include <thread>
 #include "agents/native/common/small_file.h"
+#include "agents/native/filesystem/device.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 
@@ -17,6 +18,8 @@ namespace {
 /// Lower exit codes of fsck mean that it has corrected all errors.
 constexpr int kFsckUncorrected = 4;
 constexpr std::chrono::milliseconds kFsckPollPause(20);
+/// The label of a mirror begins with this; see doc/internals/formats.md.
+constexpr std::string_view kMirrorLabelPrefix = "sy1:";
 
 /// Leaves the child's exit status to be collected.
 bool ends_before(pid_t child, std::chrono::steady_clock::time_point deadline) {
@@ -51,6 +54,12 @@ Outcome run_fsck(const Config& disk,
   }
   return {Exit::kGeneric,
           base::cat("The check of ", device, " failed; run ", program, " on it by hand")};
+}
+
+void remove_empty_lost_and_found(const Config& disk) {
+  const std::string path = disk.directory + "/lost+found";
+  if (disk.read_only || access(path.c_str(), F_OK) != 0) return;
+  if (probe_value(disk.device, "LABEL").starts_with(kMirrorLabelPrefix)) rmdir(path.c_str());
 }
 
 }  // namespace systole::native::filesystem

@@ -13,4 +13,8 @@ namespace systole::native::filesystem {
 Outcome run_fsck(const Config& disk,
                  std::optional<std::chrono::steady_clock::time_point> deadline = {});
 
+/// Each full check of ext4 creates lost+found, which a database takes for one of its own folders.
+/// A mirror is made without it, so this removes it from a mounted mirror unless it has files.
+void remove_empty_lost_and_found(const Config& disk);
+
 }  // namespace systole::native::filesystem

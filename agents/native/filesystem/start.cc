@@ -85,6 +85,7 @@ Outcome attach_ext(const Call& call, const Config& disk) {
   const bool follows_flag = policy == "auto" && state->has_journal && !disk.read_only;
   Outcome attached =
       follows_flag ? attach_repaired(call, disk, *state) : check_and_attach(disk, needs_fsck);
+  if (attached.ok()) remove_empty_lost_and_found(disk);
   if (attached.ok() || !mark) return attached;
   const Outcome unused = check_unused_since(disk.device, *mark);
   return unused.ok() ? attached : unused;

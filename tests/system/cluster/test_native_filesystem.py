@@ -562,6 +562,26 @@ class NativeDisks(Namespace):  # pylint: disable=too-many-public-methods  # They
         self.assertFalse(self.is_flagged(disk))
         self.shell(f"e2fsck -fn {disk['device']}")
 
+    def test_a_check_leaves_no_empty_lost_and_found_on_a_mirror(self):
+        for number, (label, damage, stays) in enumerate((("sy1:db", "ssv state 3", False), ("data", "ssv state 3", True),
+                                                         ("sy1:db", "mkdir /lost+found\nmkdir /lost+found/saved", True))):
+            image = self.image(number, f"-L {label}")
+            self.shell(f"printf 'rmdir lost+found\n{damage}\n' | debugfs -w -f - {image}; e2fsck -fy {image} || [ $? = 1 ]")
+            self.assertIn("lost+found", self.shell(f"debugfs -R ls {image}"))
+            disk = self.disk(image)
+            self.expect(0, "start", **disk)
+            self.assertEqual("lost+found" in self.shell(f"ls {DATA}"), stays, (label, damage))
+            self.expect(0, "stop", **disk)
+
+    def test_the_start_repairs_a_mirror_that_has_no_lost_and_found(self):
+        image = self.image("a", "-L sy1:db")
+        self.shell(f"printf 'rmdir lost+found\nssv state 3\n' | debugfs -w -f - {image}")
+        disk = self.disk(image)
+        self.expect(0, "start", **disk)
+        self.assertEqual(self.shell(f"ls {DATA}"), "")
+        self.expect(0, "stop", **disk)
+        self.assertFalse(self.is_flagged(disk))
+
     def test_damage_that_needs_a_person_fails_the_start(self):
         self.assertIn("by hand", self.expect(1, "start", **self.flagged_disk("unlink lost+found")))
         self.assertEqual(self.mounted(), [])
