@@ -214,7 +214,7 @@ base::Result<void> check_claims_of_removed(const ControllerState& state, const s
     if (claim.deleted || !ledger.rules.of(id).needs_fencing || !ledger.rules.enforced) continue;
     return {base::Errc::kBusy,
             base::cat(id, " may still run on node ", node,
-                      ". If the node is off, run: systole fence confirm ", node)};
+                      ". If the node is off, run: systole cluster unblock --confirm ", node)};
   }
   return {};
 }

@@ -111,9 +111,8 @@ Found find_failed_fencing(const View& view, const FailedFencing& failure) {
              node->kind == policy::NodeKind::kCluster) {
     problem.advice = cat("remove the cause, or ", witness_override(view, failure.node));
   } else {
-    problem.advice = cat(
-        "repair the fence device, or power the node off and only then run systole fence confirm ",
-        failure.node, " or stonith_admin --confirm ", failure.node);
+    problem.advice = cat("repair the fence device, or power the node off and only then run ",
+                         "systole cluster unblock --confirm ", failure.node);
   }
   return problem;
 }

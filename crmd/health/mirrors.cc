@@ -109,9 +109,8 @@ std::string wait_advice(const View& view, const std::string& peer) {
     return cat("repair the mirror's network, or run systole fence node ", peer);
   }
   if (uses_witness(view)) return witness_override(view, peer);
-  return cat(
-      "power ", peer, " off and only then run ",
-      view.cluster.quorate ? "systole fence confirm " + peer : "systole cluster unblock --confirm");
+  return cat("power ", peer, " off and only then run systole cluster unblock --confirm",
+             view.cluster.quorate ? " " + peer : "");
 }
 
 std::string consent_advice(const View& view, const MirrorCopy& copy, const std::string& peer) {

@@ -20,7 +20,8 @@ Found find_unclean_node(const View& view, const Node& node) {
     problem.text += cat(": ", why_witness_waits(view, node.name));
     problem.advice = cat("bring ", node.name, " back, or ", witness_override(view, node.name));
   } else {
-    problem.advice = cat("power the node off and only then run systole fence confirm ", node.name);
+    problem.advice =
+        cat("power the node off and only then run systole cluster unblock --confirm ", node.name);
   }
   return problem;
 }
@@ -40,7 +41,8 @@ Found find_offline_node(const View& view, const Node& node) {
       .text = cat("Node ", node.name, " is offline, but may still run ", kept->second,
                   "; the cluster does not recover its services"),
       .advice = cat("run systole cluster start ", node.name,
-                    ", or power the node off and only then run systole fence confirm ", node.name),
+                    ", or power the node off and only then run systole cluster unblock --confirm ",
+                    node.name),
       .needs_person = !view.cluster.maintenance};
 }
 

@@ -113,7 +113,7 @@ std::string obstacle(const State& state, const Run& run, const WatchdogWait& wai
   if (is_there(state, wait.target)) {
     return cat(run.target,
                " has not reset itself and is still a Corosync member. Make sure that it runs "
-               "no resources, then run 'systole fence confirm ",
+               "no resources, then run 'systole cluster unblock --confirm ",
                run.target, "'");
   }
   if (!quorum.quorate) return "this part of the cluster has no quorum";
@@ -122,7 +122,7 @@ std::string obstacle(const State& state, const Run& run, const WatchdogWait& wai
                quorum.split_possible
                    ? "the expected votes were lowered, or last_man_standing may have lowered them"
                    : "it left while two_node was set",
-               ". If it is down, run 'systole fence confirm ", run.target, "'");
+               ". If it is down, run 'systole cluster unblock --confirm ", run.target, "'");
   }
   if (watchdog_of(state, wait.target) == milliseconds(0)) return unguarded(run.target);
   return cat("nothing is known to reset ", run.target);

@@ -147,7 +147,7 @@ void describe_fencing(Conversion& conversion, Format format, Place place) {
   conversion.leave_work(
       cat("Fencing is on, but the source has no fence device. Replace the stopped resource ", id,
           " with a device for each node. Until then, the resources of a lost node are not "
-          "recovered until you power it off and run 'systole fence confirm NODE'."));
+          "recovered until you power it off and run 'systole cluster unblock --confirm NODE'."));
 }
 
 /// A plan cannot know the attributes that the checks will set.

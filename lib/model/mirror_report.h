@@ -49,8 +49,8 @@ struct MirrorReport {
   bool is_primary = false;
 
   /// The primary has lost its peer and completes no write, so its service is down. If the peer is
-  /// lost and off, `systole fence confirm PEER` ends the wait (without quorum: `systole cluster
-  /// unblock --confirm`). If the peer is online, `systole fence node PEER` does.
+  /// lost and off, `systole cluster unblock --confirm` ends the wait. If the peer is online,
+  /// `systole fence node PEER` does.
   bool writes_wait = false;
   /// With `writes_wait`: the seconds from the beginning of the wait until it ends by itself.
   /// Nothing if it has no limit.

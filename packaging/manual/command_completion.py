@@ -16,6 +16,7 @@ ARGUMENTS = {
     "cluster start": ("@nodes", "..."),
     "cluster stop": ("@nodes", "..."),
     "cluster restart": ("@nodes", "..."),
+    "cluster unblock": ("@nodes", "..."),
     "fence add": ("@fence-agents",),
     "fence test": ("@nodes",),
     "fence remove": ("@resources", "..."),

@@ -45,6 +45,14 @@ base::Result<void> start_mirrors(const cli::Call& call, const std::vector<std::s
   return mirrors.start(runner);
 }
 
+bool still_answers(const policy::Node& node) {
+  return node.pending || (node.online && !(node.is_remote_kind() && node.unclean));
+}
+
+std::string still_answers_clause(const std::string& node) {
+  return base::cat(node, " is still a member of the cluster, so it is not off");
+}
+
 std::string power_question(const std::string& nodes) {
   return base::cat(
       "Confirming a node that still runs starts its services twice, which can corrupt data.\n",

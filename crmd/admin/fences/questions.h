@@ -5,6 +5,7 @@
 
 #include "crmd/admin/mirrors/lone_copy.h"
 #include "lib/cli/command.h"
+#include "policy/status/status.h"
 
 /// What a person is asked before declaring nodes to be off.
 namespace systole::crmd::fences {
@@ -22,6 +23,11 @@ base::Result<void> ask_with_mirrors(const cli::Call& call, const std::string& qu
 /// expired during the fencing.
 base::Result<void> start_mirrors(const cli::Call& call, const std::vector<std::string>& absent,
                                  mirrors::LoneCopies& mirrors, machines::Runner& runner);
+
+/// Whether the cluster still has contact with a node, which therefore cannot be off.
+bool still_answers(const policy::Node& node);
+/// The objection to confirming such a node.
+std::string still_answers_clause(const std::string& node);
 
 /// The question before a person confirms that `nodes` are off.
 std::string power_question(const std::string& nodes);

@@ -38,9 +38,10 @@ std::string notice_for(const OperationContext& state, const std::string& node,
   for (const xml::Element record : records.children("lrm_resource")) {
     if (!resource.empty() && record.id() != resource) continue;
     if (!may_outlast_manager(record)) continue;
-    return base::cat("The history of ", resource.empty() ? "all resources" : resource, " on ", node,
-                     " was kept, because that node is offline and ", record.id(),
-                     " may still run there. If the node is off, run: systole fence confirm ", node);
+    return base::cat(
+        "The history of ", resource.empty() ? "all resources" : resource, " on ", node,
+        " was kept, because that node is offline and ", record.id(),
+        " may still run there. If the node is off, run: systole cluster unblock --confirm ", node);
   }
   return {};
 }

@@ -72,14 +72,14 @@ Result<void> explained(Result<void> deleted, const std::string& node) {
   if (const auto resources = left_running_on(node); !resources.empty()) {
     return {base::Errc::kBusy,
             base::cat("it may still run ", base::join(resources, ", "),
-                      ". Switch it off and run 'systole fence confirm ", node,
+                      ". Switch it off and run 'systole cluster unblock --confirm ", node,
                       "', or stop each service there and run 'systole claims release RESOURCE ",
                       node, "'")};
   }
-  return {
-      base::Errc::kBusy,
-      "it is in the cluster, or was lost and has not been fenced. Stop its cluster software, or "
-      "confirm with 'stonith_admin --confirm' that it is down"};
+  return {base::Errc::kBusy,
+          base::cat("it is in the cluster, or was lost and has not been fenced. Stop its cluster "
+                    "software, or switch it off and run 'systole cluster unblock --confirm ",
+                    node, "'")};
 }
 
 /// A daemon that is not running has nothing to forget.

@@ -76,7 +76,7 @@ class StatusTest(OperatedTest):
         status = self.expect(majority, 2, {"node_unclean", "resource_down", "fencing_failed", "node_not_fenceable"})
         for words in (["status"], ["status", "--at", "now"], ["explain", "service"]):
             self.assertRegex(majority.run("systole", *words, check=False).stdout,
-                             "Fencing of node3 failed: .+ systole fence confirm node3")
+                             "Fencing of node3 failed: .+ systole cluster unblock --confirm node3")
         self.assertTrue(status["cluster"]["quorate"])
         self.assertEqual([(action["kind"], action["node"]) for action in status["planned_actions"]][0], ("fence", "node3"))
         dashboard = NodeDashboard(majority)

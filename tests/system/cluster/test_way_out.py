@@ -47,7 +47,8 @@ class OneOfTwo(WayOutTest):
         node1, node2 = self.lab.nodes
         self.form()
         self.expect(node2, "cluster unblock", 0, "waits for no absent node")
-        self.expect(node2, "fence confirm node1 --yes", 3, "so it is not off")
+        for command in ("fence confirm", "cluster unblock --confirm"):
+            self.expect(node2, f"{command} node1 --yes", 3, "so it is not off")
         self.boot_alone(node2)
         node1.make_network()
         node1.link(False)
@@ -102,12 +103,12 @@ class OneOfTwo(WayOutTest):
         self.assertFalse(node1.is_on())
         self.wait_where("service", ["node2"])
         node2.run(BREAK_DEVICE)
-        for command in ("fence confirm node1", "cluster unblock --confirm"):
+        for command in ("fence confirm node1", "cluster unblock --confirm", "cluster unblock --confirm node1"):
             node1.kill()
             node1.boot()
             self.wait_where("service", ["node1"])
             node1.kill()
-            self.await_status(node2, "systole fence confirm node1")
+            self.await_status(node2, "systole cluster unblock --confirm node1")
             self.expect(node2, "fence node node1 --yes", 1, "node1 was not fenced")
             self.expect(node2, f"{command} --yes", 0)
             self.wait_where("service", ["node2"])

@@ -26,7 +26,7 @@ class Alone(MirrorTest):
     def test_a_confirmation_ends_the_wait_for_a_dead_standby(self):
         """Until then the service is down, and the status names the command."""
         with mirror_network.pulled_plug(self.standby):
-            command = f"fence confirm {self.standby.name}"
+            command = f"cluster unblock --confirm {self.standby.name}"
             self.assertIn(command, self.wait_for_problem(self.primary, "mirror_writes_wait")["message"])
             self.assertEqual([each["health"] for each in self.primary.status()["resources"] if each["id"] == "db"], ["down"])
             self.systole(self.primary, f"{command} --yes", "has every completed write")

@@ -256,9 +256,9 @@ def drill_of_fencing(site: sites.ServerSite) -> None:
     with begin_drill(first, "--fence"):
         pass
     wait_for(second, "drill --last", "the fence device of node2 probably switches node1")
-    wait_for(second, "status", "systole fence confirm node1")
+    wait_for(second, "status", "systole cluster unblock --confirm node1")
     scenarios.expect([server.state for server in site.servers], [State.OFF, State.RUNNING], "the machines")
-    sudo(second, "fence confirm node1 --yes")
+    sudo(second, "cluster unblock --confirm node1 --yes")
     machines.wait_until(lambda: page(site) == "node2", 120, lambda: f"node2 serves\n{evidence(site)}")
     expect_nothing_left(second)
     sudo(second, "check --no-ssh", 1, "drill-failed")

@@ -163,7 +163,7 @@ Findings find_nodes_without_fencing(const Facts& facts) {
                        ? cat("No other node has a fence device for ", target, ".")
                        : cat("No fencing level of ", target, " has all of its devices available."),
         .consequence = cat("If ", target, " fails, its resources start nowhere else until ",
-                           "somebody runs 'systole fence confirm ", target, "'."),
+                           "somebody runs 'systole cluster unblock --confirm ", target, "'."),
         .fix = "Configure a fence device that another node can use."};
     const std::vector<std::string> devices =
         levels.empty() ? std::vector{device_meant_for(facts, target)} : levels.front().devices;
@@ -186,7 +186,7 @@ Findings find_fencing_faults(const Facts& facts) {
          .problem =
              cat(target, " cannot be fenced now: ", facts.fencing.obstacle(target, now), "."),
          .consequence = cat("If ", target, " fails, its resources start nowhere else until ",
-                            "somebody runs 'systole fence confirm ", target, "'."),
+                            "somebody runs 'systole cluster unblock --confirm ", target, "'."),
          .fix = "Repair the cause. If a password, an address or the host of a guest has changed, "
                 "repeat 'systole fence add'. Then test the devices.",
          .commands = {"systole fence-test"}});

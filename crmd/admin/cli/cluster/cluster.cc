@@ -117,14 +117,20 @@ constexpr std::array kActionRows = {
               "  Restart one node after the other:\n"
               "    systole cluster restart --rolling"},
     ActionRow{"unblock", unblock, "confirm yes allow-interruption",
-              "switch the absent nodes off, and go on without them", "",
+              "switch the absent nodes off, and go on without them", "[--confirm [NODE...]]",
               "The command asks first. It also starts a mirror that has only one copy left, and\n"
               "says whether writes can be lost. It needs --force for a copy that is known to be\n"
               "outdated.\n"
               "\n"
-              "Example:\n"
+              "Without NODE, the command means the cluster nodes for which the cluster waits.\n"
+              "Name the node to confirm only one of them, a remote node, or a node that was\n"
+              "stopped while its services kept running.\n"
+              "\n"
+              "Examples:\n"
               "  Go on after you have switched the other node off:\n"
-              "    systole cluster unblock --confirm"},
+              "    systole cluster unblock --confirm\n"
+              "  Confirm only that node3 is off:\n"
+              "    systole cluster unblock --confirm node3"},
     ActionRow{"destroy", destroy, "yes", "make a backup, and take the cluster off all nodes", "",
               "The command asks first. It stops all services, and leaves their data untouched.\n"
               "\n"

@@ -227,9 +227,10 @@ class Removal {
       return {Errc::kUsage, cat(name_, " is a remote or guest node; remove its resource instead")};
     }
     if (has_entry_ && node->state == policy::view::NodeState::kUnclean) {
-      return {
-          Errc::kBusy,
-          cat(name_, " has not been fenced yet. If it is off, run: systole fence confirm ", name_)};
+      return {Errc::kBusy,
+              cat(name_,
+                  " has not been fenced yet. If it is off, run: systole cluster unblock --confirm ",
+                  name_)};
     }
     if (has_entry_ && !seen->is_online(name_) &&
         (node->maintenance || seen->view.cluster.maintenance)) {

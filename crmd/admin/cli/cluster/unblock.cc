@@ -64,13 +64,56 @@ class Unblocking {
              const corosync_conf::Settings& settings, const policy::Status& status, Votes votes)
       : call_(invocation.call),
         runner_(invocation.runner),
+        words_(invocation.words),
         own_(own),
         settings_(settings),
         status_(status),
         votes_(std::move(votes)) {}
 
   base::Result<int> run() {
+    if (words_.empty()) return unblock_without(awaited_nodes());
+    const auto named = named_nodes();
+    if (!named) return named.error();
+    for (const std::string& name : *named) {
+      const auto id = policy::node_named(status_, name);
+      if (id && fences::still_answers(status_.node(*id)) && !call_.has(change::kForce))
+        return runner_.refuse({fences::still_answers_clause(name)});
+    }
+    // That a remote node is off is no reason to overrule the witness.
+    if (are_remote(*named)) witness_.reset();
+    return unblock_without(*named);
+  }
+
+  /// An error means that another attempt may succeed.
+  base::Result<int> run_unattended() {
     const std::vector<std::string> absent = awaited_nodes();
+    if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
+    // A drained peer may be in the middle of its upgrade, so its power stays untouched.
+    const auto peer = policy::node_named(status_, absent.front());
+    // Node::standby is set only for a node that has joined since this boot.
+    spares_peer_ =
+        peer &&
+        base::parse_bool(status_.node(*peer).attributes.value_or("standby", "")).value_or(false);
+    if (spares_peer_ && !witness_) {
+      runner_.say(base::cat(absent.front(),
+                            " is drained, so this node waits for it. To go on without it, run "
+                            "systole cluster unblock."));
+      return 0;
+    }
+    if (witness_) {
+      const auto taken = become_sole(model::GuardRequest::kTake, kRecordPatience);
+      const auto now = taken ? read_votes(own_) : taken.error();
+      if (!now) return now.error();
+      if (now->members != votes_.members) return 0;
+      witness_->is_sole = true;
+    }
+    // The peer may only be slow to boot, so it is not left off. It waits for all nodes again.
+    const auto done = go_on_without(absent, status_.options.fence_with_off ? "off" : "reboot");
+    return done ? runner_.finish() : base::Result<int>(done.error());
+  }
+
+ private:
+  base::Result<int> unblock_without(const std::vector<std::string>& absent) {
     if (absent.empty() && votes_.quorate) return start_waiting_mirrors();
     if (absent.empty()) {
       return {base::Errc::kNoQuorum,
@@ -108,42 +151,15 @@ class Unblocking {
     if (done) done = fences::start_mirrors(call_, absent, mirrors, runner_);
     if (!done) return done.error();
     runner_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
-    runner_.say(
-        "Switch an absent node on only when it can reach this one. It then rejoins, and its vote "
-        "counts again.");
+    if (!are_remote(absent)) {
+      runner_.say(
+          "Switch an absent node on only when it can reach this one. It then rejoins, and its vote "
+          "counts again.");
+    }
     done = mirrors.require_all_started();
     return done ? runner_.finish() : base::Result<int>(done.error());
   }
 
-  /// An error means that another attempt may succeed.
-  base::Result<int> run_unattended() {
-    const std::vector<std::string> absent = awaited_nodes();
-    if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
-    // A drained peer may be in the middle of its upgrade, so its power stays untouched.
-    const auto peer = policy::node_named(status_, absent.front());
-    // Node::standby is set only for a node that has joined since this boot.
-    spares_peer_ =
-        peer &&
-        base::parse_bool(status_.node(*peer).attributes.value_or("standby", "")).value_or(false);
-    if (spares_peer_ && !witness_) {
-      runner_.say(base::cat(absent.front(),
-                            " is drained, so this node waits for it. To go on without it, run "
-                            "systole cluster unblock."));
-      return 0;
-    }
-    if (witness_) {
-      const auto taken = become_sole(model::GuardRequest::kTake, kRecordPatience);
-      const auto now = taken ? read_votes(own_) : taken.error();
-      if (!now) return now.error();
-      if (now->members != votes_.members) return 0;
-      witness_->is_sole = true;
-    }
-    // The peer may only be slow to boot, so it is not left off. It waits for all nodes again.
-    const auto done = go_on_without(absent, status_.options.fence_with_off ? "off" : "reboot");
-    return done ? runner_.finish() : base::Result<int>(done.error());
-  }
-
- private:
   base::Result<void> go_on_without(const std::vector<std::string>& absent,
                                    const std::string& action) {
     machines::Steps steps;
@@ -199,6 +215,39 @@ class Unblocking {
   bool is_unclean(const std::string& name) const {
     const auto id = policy::node_named(status_, name);
     return id && status_.node(*id).unclean;
+  }
+
+  bool are_remote(const std::vector<std::string>& names) const {
+    return std::ranges::all_of(names, [&](const std::string& name) {
+      const auto id = policy::node_named(status_, name);
+      return id && status_.node(*id).is_remote_kind();
+    });
+  }
+
+  /// The user's words in the cluster's spelling. Without quorum they must include every absent
+  /// node, because the quorum that this command gives would also let it start their services.
+  base::Result<std::vector<std::string>> named_nodes() const {
+    std::vector<std::string> awaited = awaited_nodes();
+    std::vector<std::string> names;
+    for (const std::string& word : words_) {
+      const auto is_named = [&](const std::string& name) {
+        return base::equal_ignoring_case(name, word);
+      };
+      if (std::ranges::any_of(names, is_named)) continue;
+      const auto id = policy::node_named(status_, word);
+      const auto found = std::ranges::find_if(awaited, is_named);
+      if (!id && found == awaited.end())
+        return {base::Errc::kNotFound, base::cat("there is no node '", word, "'")};
+      names.push_back(found != awaited.end() ? *found : std::string(status_.node(*id).name));
+      if (base::equal_ignoring_case(names.back(), own_.name()))
+        return {base::Errc::kUsage, base::cat(word, " is this node; name the node that is off")};
+      std::erase_if(awaited, is_named);
+    }
+    if (votes_.quorate || awaited.empty()) return names;
+    return {base::Errc::kNoQuorum, base::cat("this partition has no quorum, and also waits for ",
+                                             base::join(awaited, ", "),
+                                             ". Power off all absent nodes, and only then run: ",
+                                             "systole cluster unblock --confirm")};
   }
 
   /// Without quorum, a node that stopped cleanly counts too: it may run again in another partition.
@@ -334,6 +383,7 @@ class Unblocking {
 
   const cli::Call& call_;
   machines::Runner& runner_;
+  const std::vector<std::string>& words_;  ///< the nodes that the user has named
   machines::Machine& own_;
   const corosync_conf::Settings& settings_;
   const policy::Status& status_;
@@ -360,8 +410,10 @@ base::Result<int> run_unblocking(const Invocation& invocation,
 }  // namespace
 
 base::Result<int> unblock(const Invocation& invocation) {
-  if (!invocation.words.empty()) {
-    return {base::Errc::kUsage, "'unblock' takes no node; run it on a node that is to go on"};
+  if (!invocation.words.empty() && !invocation.call.has(kConfirm)) {
+    return {base::Errc::kUsage,
+            "'unblock' takes nodes only with --confirm, which says that they are off; run it on a "
+            "node that is to go on"};
   }
   return run_unblocking(invocation, &Unblocking::run);
 }

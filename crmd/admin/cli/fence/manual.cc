@@ -39,7 +39,7 @@ base::Result<void> fence_by_hand(const cli::Call& call, const policy::Status& st
   if (!done) {
     return {done.error().code,
             base::cat(done.error().message, "\nRepair the fence device. Or power the node off, ",
-                      "and only then run: systole fence confirm ", name)};
+                      "and only then run: systole cluster unblock --confirm ", name)};
   }
   runner.say(base::cat(name, " has been fenced."));
   return {};
@@ -86,10 +86,8 @@ base::Result<int> run_manual_action(cli::Call& call, const cli::Command& command
     return {base::Errc::kUsage, base::cat(name, " is a guest node; restart its resource instead")};
   }
   machines::Runner runner(call);
-  const bool answers = node.pending || (node.online && !(node.is_remote_kind() && node.unclean));
-  if (confirms && answers && !call.has(change::kForce)) {
-    return runner.refuse({base::cat(name, " is still a member of the cluster, so it is not off")});
-  }
+  if (confirms && fences::still_answers(node) && !call.has(change::kForce))
+    return runner.refuse({fences::still_answers_clause(name)});
   const auto done = confirms ? confirm_by_hand(call, status, name, runner)
                              : fence_by_hand(call, status, node, runner);
   if (!done) return done.error();

@@ -123,7 +123,7 @@ TEST_F(AgentReports, NamesTheCommandThatEndsTheWait) {
   EXPECT_THAT(text(), HasSubstr("up to 95 s"));
   EXPECT_THAT(text(), HasSubstr("systole fence node b"));
   view_.nodes.at(1).state = NodeState::kUnclean;
-  EXPECT_THAT(text(), HasSubstr("only then run systole fence confirm b"));
+  EXPECT_THAT(text(), HasSubstr("only then run systole cluster unblock --confirm b"));
   view_.cluster.quorate = false;
   EXPECT_THAT(crmd::health::waiting_messages(view_, "db").at(0),
               HasSubstr("cluster unblock --confirm"));

@@ -167,6 +167,30 @@ TEST_F(ClusterCommands, Unblock) {
   expect_survives_faults("cluster unblock --confirm --yes");
 }
 
+TEST_F(ClusterCommands, UnblockWithNames_NeedsEveryAbsentNodeWithoutQuorum) {
+  given(cat(kCreate, " node3=192.0.2.13"));
+  EXPECT_TRUE(run("cluster unblock --confirm node3 --yes").says("so it is not off"));
+  given("cluster stop node2 node3 --force");
+  const World before = world();
+  for (const auto& [words, error] : {std::pair{"node2", "only with --confirm"},
+                                     {"--confirm node7", "no node 'node7'"},
+                                     {"--confirm node1", "node1 is this node"},
+                                     {"--confirm node2", "also waits for node3"}}) {
+    const Outcome outcome = run(cat("cluster unblock --yes ", words));
+    EXPECT_TRUE(outcome.code != 0 && outcome.says(error)) << outcome.out << outcome.err;
+  }
+  EXPECT_EQ(world(), before);
+  EXPECT_TRUE(given("cluster unblock --confirm NODE2 node3 --yes --force")
+                  .says("goes on without node2, node3"));
+}
+
+TEST_F(ClusterCommands, UnblockWithAName_ConfirmsANodeThatHasStoppedCleanly) {
+  given(cat(kCreate, " node3=192.0.2.13"));
+  given("cluster stop node3");
+  EXPECT_TRUE(given("cluster unblock --confirm --yes").says("waits for no absent node"));
+  EXPECT_TRUE(given("cluster unblock --confirm node3 --yes").says("Recording that node3 is off"));
+}
+
 TEST_F(ClusterCommands, SbdWithADisk) {
   given(kCreate);
   expect_survives_faults(cat("fence add sbd /dev/shared", kConsent), with_restarts());
