@@ -293,7 +293,7 @@ std::string FenceRoutes::obstacle(const std::string& target, const Situation& si
     if (reason.empty()) reason = base::cat("no remaining node may use device ", *id, " for it");
   }
   reasons.erase(std::unique(reasons.begin(), reasons.end()), reasons.end());
-  if (reasons.empty()) reasons.emplace_back("no fence device guards it");
+  if (reasons.empty()) reasons.emplace_back("no fence device covers it");
   if (!uncovered_.empty() && fencers_.contains(target))
     reasons.push_back(base::cat("the witness does not cover ", base::join(uncovered_, ", ")));
   return base::join(reasons, ", and ");

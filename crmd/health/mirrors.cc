@@ -154,10 +154,10 @@ Found find_waiting_writes(const View& view, const MirrorCopy& copy) {
   const model::MirrorReport report = report_of(copy);
   if (!report.writes_wait) return {};
   return of_copy(copy,
-                 {.text = cat("Writes to the mirror ", place_of(copy), " wait",
+                 {.text = cat("Writes to the mirror ", place_of(copy), " are held",
                               report.wait_limit ? cat(" for up to ", *report.wait_limit, " s") : "",
                               ", because it has lost the copy on ", report.peer),
-                  .advice = cat("to end the wait, ", wait_advice(view, report.peer)),
+                  .advice = cat("to release them, ", wait_advice(view, report.peer)),
                   .severity = Health::kDown});
 }
 
@@ -179,11 +179,11 @@ Found find_blocked_writes(const View&, const MirrorCopy& copy) {
   if (!report.is_frozen) return {};
   const std::string directory =
       report.directory.starts_with('/') ? base::shell_quote(report.directory) : "DIRECTORY";
-  return of_copy(copy, {.text = cat("The file system of the mirror ", place_of(copy),
-                                    " is frozen, and accepts no write"),
-                        .advice = cat("unless a backup still needs that, run fsfreeze --unfreeze ",
-                                      directory, " on ", copy.node),
-                        .severity = Health::kDown});
+  return of_copy(
+      copy, {.text = cat("Writes to the mirror ", place_of(copy), " are held by fsfreeze"),
+             .advice = cat("unless a backup still needs that, run fsfreeze --unfreeze ", directory,
+                           " on ", copy.node),
+             .severity = Health::kDown});
 }
 
 Found find_unfit_link(const View& view, const MirrorCopy& copy) {

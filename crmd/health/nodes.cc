@@ -69,7 +69,7 @@ Found find_unfenceable_node(const View& view, const Node& node) {
 
 Found find_drained_node(const View&, const Node& node) {
   if (node.state != NodeState::kOnline || !node.standby) return {};
-  return repaired_by(cat("Node ", node.name, " is in standby"), "to end that,",
+  return repaired_by(cat("Node ", node.name, " is drained"), "to end that,",
                      cat("systole resume ", node.name));
 }
 

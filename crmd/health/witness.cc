@@ -72,8 +72,8 @@ std::string witness_override(const View& view, const std::string& lost) {
 Found find_held_node(const View& view, const Node& node) {
   if (!guard_report(view, node.name).is_held) return {};
   const std::string peer = other_cluster_node(view, node.name);
-  return Problem{.text = cat("Node ", node.name, " has suspended its services, because neither ",
-                             peer, " nor the witness confirms that it may serve"),
+  return Problem{.text = cat("Node ", node.name, " holds its services, because neither ", peer,
+                             " nor the witness confirms that it may serve"),
                  .advice = cat("restore the contact, or ", witness_override(view, peer)),
                  .severity = Health::kDown};
 }
@@ -125,7 +125,7 @@ Found find_unheard_peer(const View&, const Witness& witness) {
   if (!holds_for_pair(witness, is_unheard)) return {};
   return repaired_by(
       "The guards of the two nodes do not hear each other, so a failure of the witness would "
-      "suspend the services",
+      "hold the services",
       "see journalctl -u systole-guard; if this lasts,", kSetUp);
 }
 
@@ -139,7 +139,7 @@ Found find_one_sided_witness(const View& view, const Witness& witness) {
       .text = sole.empty()
                   ? "Neither node may go on alone"
                   : cat("Only ", sole, " may go on alone, so ", other_cluster_node(view, sole),
-                        " could not take over, and would suspend its own services without ", sole),
+                        " could not take over, and would hold its own services without ", sole),
       .advice =
           cat("this ends when all mirrors are connected and current", lagging_mirrors_text(view)),
       .is_expected = !std::ranges::all_of(view.mirror_copies, &MirrorCopy::is_current)};

@@ -244,7 +244,7 @@ std::optional<std::string> unavailability(const Plan& plan, NodeId node) {
       return base::cat(name, " has not joined the cluster");
     case NodeState::kStandby:
     case NodeState::kStandbyOnFail:
-      return base::cat(name, " is in standby");
+      return base::cat(name, " is drained");
     case NodeState::kMaintenance:
       return base::cat(name, " is in maintenance");
     case NodeState::kLeaving:

@@ -114,7 +114,7 @@ void add_notes(const Baseline& baseline, const prediction::Prediction& settled,
   for (const std::string& device : devices_without_host_list(baseline.fencing)) {
     if (!baseline.status.options.fencing_enabled) break;
     notes.push_back(base::cat("Fence device ", device,
-                              " has no list of hosts and is assumed to guard every node; "
+                              " has no list of hosts and is assumed to cover every node; "
                               "systole fence-test checks that."));
   }
   for (const std::string& node : baseline.online) {

@@ -221,7 +221,7 @@ class Simulation {
     scenario_.outcomes.push_back(ending.finish(std::move(fenced)));
     if (baseline_.online.size() < 2 || !may_hold) return;
     scenario_.notes.emplace_back(
-        "If a node fails before the witness is back, the other node suspends its services too.");
+        "If a node fails before the witness is back, the other node holds its services too.");
   }
 
   /// The switch that parts the nodes can take the witness along.

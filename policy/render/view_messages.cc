@@ -32,10 +32,10 @@ std::string mirror_notes(const view::MirrorCopy& copy) {
   const model::MirrorReport report = copy.report.value_or(model::MirrorReport());
   std::vector<std::string> notes;
   if (report.is_primary) notes.emplace_back("primary");
-  if (report.writes_wait) notes.emplace_back("writes wait");
+  if (report.writes_wait) notes.emplace_back("writes held");
   if (report.is_stalled) notes.emplace_back("stalled");
   if (report.writes_hang) notes.emplace_back("writes hang");
-  if (report.is_frozen) notes.emplace_back("frozen");
+  if (report.is_frozen) notes.emplace_back("writes held by fsfreeze");
   if (report.is_half_copied) notes.emplace_back("incomplete");
   if (report.has_split_brain) notes.emplace_back("split brain");
   if (report.has_file_system_errors) notes.emplace_back("file system errors");
@@ -84,7 +84,7 @@ std::string version_message(const view::Cluster& cluster) {
 
 std::string_view obstacle_text(view::Obstacle obstacle) {
   if (obstacle == view::Obstacle::kHeld) return "its node is held";
-  return obstacle == view::Obstacle::kWritesWait ? "writes wait" : "no working real server";
+  return obstacle == view::Obstacle::kWritesWait ? "writes are held" : "no working real server";
 }
 
 std::string_view stop_reason_text(view::StopReason reason) {

@@ -20,7 +20,7 @@ std::string action_message(const view::PlannedAction& action);
 /// "All online nodes run Systole 0.3.0", or which nodes run which version. Empty if none is known.
 std::string version_message(const view::Cluster& cluster);
 
-/// "writes wait".
+/// "writes are held".
 std::string_view obstacle_text(view::Obstacle obstacle);
 
 /// "disabled", "ticket not granted".

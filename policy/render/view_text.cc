@@ -225,7 +225,7 @@ std::vector<Row> node_table(const view::View& view) {
     if (node.kind != NodeKind::kCluster) {
       notes.push_back(base::cat(name_of(node.kind), node.host ? " via " + *node.host : ""));
     }
-    if (node.standby) notes.emplace_back("standby");
+    if (node.standby) notes.emplace_back("drained");
     if (node.maintenance) notes.emplace_back("maintenance");
     if (node.shutting_down) notes.emplace_back("shutting down");
     const Tone tone = node.state == view::NodeState::kOnline    ? Tone::kGood

@@ -11,7 +11,7 @@ constexpr cli::CommandOption kShadow{"shadow", 0, "NAME",
                                      "Take the new configuration from a shadow copy"};
 constexpr cli::CommandOption kRevert{
     "revert", 0, "CHANGE", "Undo the change that has this version in\n'systole history changes'"};
-constexpr cli::CommandOption kStandby{"standby", 0, "NODE", "Put a node in standby"};
+constexpr cli::CommandOption kStandby{"standby", 0, "NODE", "Drain a node"};
 constexpr cli::CommandOption kMove{"move", 0, "RSC NODE",
                                    "Move a resource to a node, as crm_resource --move does"};
 constexpr cli::CommandOption kMerge{

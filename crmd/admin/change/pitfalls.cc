@@ -103,8 +103,11 @@ void tell_reverted_switches(const Preview& preview, Warnings& warnings) {
           name != "attribute standby")
         continue;
       const bool is_on = base::parse_bool(setting.after.value_or("")).value_or(false);
-      warnings.push_back(cat("This turns ", name.ends_with("standby") ? "standby" : "maintenance",
-                             is_on ? " on" : " off", " again for ",
+      if (name.ends_with("standby")) {
+        warnings.push_back(cat(is_on ? "This drains " : "This resumes ", change.id, " again."));
+        continue;
+      }
+      warnings.push_back(cat("This turns maintenance", is_on ? " on" : " off", " again for ",
                              is_cluster ? "the cluster" : change.id, "."));
     }
   }
@@ -127,7 +130,7 @@ void warn_of_missed_aims(const view::View& after, const ChangeRequest& change, W
     }
     if (staying.empty()) continue;
     warnings.push_back(
-        cat(base::join(staying, ", "), " would stay on ", node, " despite the standby."));
+        cat(base::join(staying, ", "), " would stay on ", node, " although it is drained."));
   }
 }
 

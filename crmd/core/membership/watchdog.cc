@@ -73,7 +73,7 @@ void check_own_watchdog(const MembershipContext& state) {
   state.shutdown.watchdog_checked = version;
   const auto setting = watchdog_fencing(state);
   if (!setting) return;
-  const std::string reason = base::cat(*setting, ", but sbd does not guard this node");
+  const std::string reason = base::cat(*setting, ", but sbd does not watch this node");
   state.shutdown.stays_down = true;
   if (others_have_one(state.agreement, state.self())) {
     // They could not fence this node, and would wait for that before they start anything.

@@ -64,7 +64,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.node }} has suspended its services"
+          summary: "Node {{ $labels.node }} holds its services"
           description: "Neither the other node nor the witness lets it serve. Run `systole status` there."
       - alert: SystoleWitnessUnusable
         expr: max by (job, cluster, kind) (systole_problem{kind=~"witness_(trouble|no_report|differs|unused|node_count|peer_unheard|clone|uncovered)"})
@@ -84,8 +84,8 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Writes to mirror {{ $labels.resource }} wait, because it has lost its other copy"
-          description: "Run `systole status` to see the command that ends the wait."
+          summary: "Writes to mirror {{ $labels.resource }} are held, because it has lost its other copy"
+          description: "Run `systole status` to see the command that releases them."
       - alert: SystoleMirrorStalled
         expr: max by (job, cluster, resource) (systole_problem{kind="mirror_stalled"})
         labels: {severity: critical}

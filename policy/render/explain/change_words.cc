@@ -28,9 +28,9 @@ std::string node_change(const Plan& plan, NodeId node) {
     case NodeState::kPending:
       return base::cat(name, " must finish joining the cluster");
     case NodeState::kStandby:
-      return base::cat(name, " must leave standby");
+      return base::cat(name, " must be resumed");
     case NodeState::kStandbyOnFail:
-      return base::cat("the failure that put ", name, " into standby must be cleaned up");
+      return base::cat("the failure that drained ", name, " must be cleaned up");
     case NodeState::kMaintenance:
       return base::cat(name, " must leave maintenance");
     case NodeState::kLeaving:

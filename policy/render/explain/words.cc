@@ -335,9 +335,9 @@ std::string state(const Plan& plan, NodeId id, NodeState state) {
     case NodeState::kPending:
       return "has not joined the cluster yet";
     case NodeState::kStandby:
-      return "is in standby";
+      return "is drained";
     case NodeState::kStandbyOnFail:
-      return "is in standby since an operation failed there";
+      return "is drained, because an operation failed there";
     case NodeState::kMaintenance:
       return "is in maintenance";
     case NodeState::kLeaving:

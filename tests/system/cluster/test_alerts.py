@@ -157,14 +157,14 @@ class Alerts(ClusterTest):
         for each in self.lab.nodes:
             labs.wait_until(lambda each=each: each.succeeds("grep -q writes-wait /var/lib/pacemaker/cib/announced-problems"),
                             60, "the node has stored the record", 0.2)
-        labs.wait_until(lambda: "writes wait; service is still down" in node.output("systole history"), 30, "the outage", 0.5)
+        labs.wait_until(lambda: "writes are held; service is still down" in node.output("systole history"), 30, "the outage", 0.5)
         for each in self.lab.nodes:
             each.run("kill", "-KILL", *each.pids("pacemaker-controld"))
         self.wait_for_coordinator()
         node.run("attrd_updater -n systole-copy-service -U 1")
         labs.wait_until(lambda: self.tasks("mirror-writes-wait-ended"), 60, "the all-clear", 0.2)
         self.assertEqual(self.tasks("mirror-"), ["mirror-writes-wait", "mirror-writes-wait-ended"])
-        labs.wait_until(lambda: "writes wait; service was down" in node.output("systole history"), 30, "its end", 0.5)
+        labs.wait_until(lambda: "writes are held; service was down" in node.output("systole history"), 30, "its end", 0.5)
 
     def test_a_change_of_the_configuration_holds_at_once(self):
         coordinator = self.coordinator()

@@ -47,7 +47,7 @@ class Independence(MirrorTest):
         offset = len(self.primary.journal())
         self.primary.run(f"fsfreeze --freeze {DB.directory} && sleep 6; fsfreeze --unfreeze {DB.directory}", timeout=SECONDS)
         self.clients.wait_for_commits()
-        self.assertNotIn("is frozen", self.primary.journal()[offset:])
+        self.assertNotIn("held by fsfreeze", self.primary.journal()[offset:])
         self.primary.run(f"fsfreeze --freeze {DB.directory}", timeout=SECONDS)
         try:
             problem = self.wait_for_problem(self.standby, "mirror_writes_blocked")

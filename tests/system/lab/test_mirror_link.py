@@ -121,7 +121,7 @@ class MirrorLink(unittest.TestCase):
         """The agent's probe waits in it, and cannot be killed."""
         boot = self.primary.output("cat /proc/sys/kernel/random/boot_id")
         self.primary.run("fsfreeze --freeze /srv/files")
-        labs.wait_until(lambda: "is frozen" in self.primary.ask("systole status"), SECONDS, "the status reports it", 2)
+        labs.wait_until(lambda: "held by fsfreeze" in self.primary.ask("systole status"), SECONDS, "the status reports it", 2)
         self.systole(f"move files {self.standby.name} {YES}")
         self.assertEqual(self.site.roles()[0], self.standby)
         self.assertEqual(self.primary.output("cat /proc/sys/kernel/random/boot_id"), boot)

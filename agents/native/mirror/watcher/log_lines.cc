@@ -50,8 +50,8 @@ void log_changes(std::string_view mirror, const Decision& before, const Decision
   }
   if (before.can_serve && !after.can_serve) notice("the copy can no longer be promoted");
   if (before.report.writes_wait != after.report.writes_wait) {
-    notice(after.report.writes_wait ? "writes wait for the other node"
-                                    : "writes no longer wait for the other node");
+    notice(after.report.writes_wait ? "writes are held, because the other copy is lost"
+                                    : "writes are no longer held for the other copy");
   }
   if (before.report.is_stalled != after.report.is_stalled) {
     notice(after.report.is_stalled ? "the disk completes no request" : "the disk works again");
@@ -59,7 +59,8 @@ void log_changes(std::string_view mirror, const Decision& before, const Decision
   if (before.report.writes_hang != after.report.writes_hang)
     notice(after.report.writes_hang ? "no write completes" : "writes no longer hang");
   if (before.report.is_frozen != after.report.is_frozen)
-    notice(after.report.is_frozen ? "the file system is frozen" : "the file system is thawed");
+    notice(after.report.is_frozen ? "writes are held by fsfreeze"
+                                  : "writes are no longer held by fsfreeze");
   if (before.report.link_fault != after.report.link_fault) {
     notice("the fault of the link to the other copy is: ",
            after.report.link_fault.empty() ? "none" : after.report.link_fault);

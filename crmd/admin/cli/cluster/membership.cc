@@ -281,7 +281,7 @@ class Removal {
     if (!seen) return seen.error();
     const std::vector<std::string> clauses = prediction::staying_on(seen->view, name_);
     if (clauses.empty()) return {};
-    return {Errc::kUnsafe, cat(name_, " is in standby, but was not removed, because ",
+    return {Errc::kUnsafe, cat(name_, " is drained, but was not removed, because ",
                                base::join(clauses, ", and "))};
   }
 

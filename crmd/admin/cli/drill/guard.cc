@@ -101,7 +101,7 @@ std::vector<std::string> guard_arguments(const GuardOrder& order) {
 
 base::Result<int> run_guard(const facts::Source& source,
                             const std::vector<std::string>& arguments) {
-  if (arguments.size() != 5) return {base::Errc::kUsage, "only a drill starts its guards"};
+  if (arguments.size() != 5) return {base::Errc::kUsage, "only a drill starts its helpers"};
   const GuardOrder order{
       base::parse_integer<std::int64_t>(arguments[1]).value_or(0), arguments[2], arguments[3],
       base::Milliseconds(base::parse_integer<std::uint32_t>(arguments[4]).value_or(0))};

@@ -31,7 +31,8 @@ base::Result<int> choose_link(const Invocation& invocation) {
   if (!steps) return steps.error();
   if (!link->moves.empty()) {
     plan->warnings.emplace_back(
-        "The copies connect again. Writes can wait for some seconds, and the service cannot fail "
+        "The copies connect again. Writes can be held for some seconds, and the service cannot "
+        "fail "
         "over meanwhile.");
   }
   plan->has_work = true;

@@ -18,7 +18,7 @@ constexpr std::string_view kPlanHelp =
     "Examples:\n"
     "  What would this configuration do?\n"
     "    systole plan cluster.xml\n"
-    "  What would move if node2 were in standby?\n"
+    "  What would move if node2 were drained?\n"
     "    systole plan --standby node2\n"
     "  Check a change against a saved state, and print JSON (its schema is\n"
     "  /usr/share/systole/schemas/plan-1.schema.json):\n"

@@ -187,7 +187,7 @@ cli::Command command() {
            "[NAME]",
            {facts::kFile, facts::kLive},
            kShowHelp},
-          {"guard", "keep the units of a service from starting on a standby", "NAME",
+          {"guard", "update the start conditions of the units of a service", "NAME",
            options_of("guard"), kConditionHelp},
           {"remove", "stop a service and delete it", "NAME", options_of("remove"), kRemoveHelp}}};
 }

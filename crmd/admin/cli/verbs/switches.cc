@@ -136,7 +136,7 @@ Result<int> run_resume(cli::Call& call) {
       if (!node.standby || !base::equal_ignoring_case(node.name, name)) continue;
       preview.warnings.push_back(
           cat(name,
-              " stays in standby, because of a rule, a failure or a transient attribute. To "
+              " stays drained, because of a rule, a failure or a transient attribute. To "
               "remove the last, run crm_standby --lifetime reboot --delete --node ",
               name));
     }
@@ -216,8 +216,8 @@ namespace systole::crmd::drain_command {
 cli::Command command() {
   return verbs::switch_command(
       "drain", "move all resources off nodes, until 'systole resume'", "NODE...",
-      "Puts each node in standby. It stays a member and keeps its vote. The command refuses if a\n"
-      "service could then run nowhere.\n"
+      "Sets the attribute 'standby' of each node. A drained node stays a member and keeps its\n"
+      "vote. The command refuses if a service could then run nowhere.\n"
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       [](cli::Call& call) {
@@ -231,7 +231,8 @@ namespace systole::crmd::resume_command {
 cli::Command command() {
   return verbs::switch_command(
       "resume", "let drained nodes run resources again", "NODE...",
-      "Ends the standby of each node. Resources with stickiness stay where they are.\n"
+      "Clears the attribute 'standby' of each node. Resources with stickiness stay where they "
+      "are.\n"
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       verbs::run_resume);

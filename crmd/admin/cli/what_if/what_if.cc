@@ -34,7 +34,7 @@ constexpr cli::CommandOption kProgress{
 
 constexpr std::string_view kHelp =
     "Predicts what the cluster would do after each single failure: a node, a resource on its\n"
-    "node, a fence device together with a node that it guards, a network partition, and the\n"
+    "node, a fence device together with a node that it fences, a network partition, and the\n"
     "quorum device or the witness. The command changes nothing.\n"
     "\n"
     "Examples:\n"

@@ -59,8 +59,8 @@ TEST(Prediction, MovesAGroupInOrder_AndNamesTheCause) {
   Cluster cluster = running_group();
   cluster.attributes_a = nvpair("standby", "on");
   const Prediction prediction = predicted(cluster);
-  EXPECT_THAT(steps_of(prediction), ElementsAre("! Move ip from a to b: a is in standby",
-                                                "! Move web from a to b: a is in standby"));
+  EXPECT_THAT(steps_of(prediction), ElementsAre("! Move ip from a to b: a is drained",
+                                                "! Move web from a to b: a is drained"));
   EXPECT_THAT(prediction.before.resources.at(0).nodes, ElementsAre("a"));
   EXPECT_THAT(prediction.after.resources.at(0).nodes, ElementsAre("b"));
 }
@@ -71,9 +71,9 @@ TEST(Prediction, StopsAGroupInReverse_AndExplainsTheOutage) {
   cluster.constraints = "<rsc_location id='ban' rsc='ip' node='b' score='-INFINITY'/>";
   const Prediction prediction = predicted(cluster);
   EXPECT_THAT(steps_of(prediction),
-              ElementsAre("! Stop web on a: a is in standby", "! Stop ip on a: a is in standby"));
+              ElementsAre("! Stop web on a: a is drained", "! Stop ip on a: a is drained"));
   ASSERT_EQ(prediction.outages.size(), 2U);
-  EXPECT_EQ(prediction.outages[0].reason, "a is in standby; constraint ban bans it from b");
+  EXPECT_EQ(prediction.outages[0].reason, "a is drained; constraint ban bans it from b");
   EXPECT_EQ(prediction.outages[1].cause, OutageCause::kDependency);
   EXPECT_EQ(prediction.outages[1].reason, "it must run with ip");
 }

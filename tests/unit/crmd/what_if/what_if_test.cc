@@ -135,7 +135,7 @@ TEST(WhatIfNodes, RecoversTheResourcesOfARemoteNode) {
                     std::string(kMonitor) + "</primitive>";
   EXPECT_THAT(site.after("far fails"), testing::StartsWith("moves: n"));
   site.devices = device("power", "n1 n2 n3");
-  EXPECT_EQ(site.after("far fails"), "blocked: far cannot be fenced: no fence device guards it");
+  EXPECT_EQ(site.after("far fails"), "blocked: far cannot be fenced: no fence device covers it");
 }
 
 TEST(WhatIfResources, DependsOnTheRecoverySettings) {

@@ -123,7 +123,7 @@ TEST(SystoleExplain, OfAClone_TellsOfNodesWithoutInstance) {
   cluster.attributes_a = nvpair("standby", "on");
   const ToolRun run = explained(cluster, {"c"});
   EXPECT_THAT(run.out, HasSubstr("web:0  start on b"));
-  EXPECT_THAT(run.out, HasSubstr("a: the node is in standby"));
+  EXPECT_THAT(run.out, HasSubstr("a: the node is drained"));
 }
 
 TEST(SystoleExplain, OfWhatDoesNotExist_NamesWhatDoes) {
