@@ -71,7 +71,8 @@ void describe_diskless(const MirrorCopy& copy, Problem& problem) {
   problem.command = cat("systole mirror replace ", copy.mirror, " ", copy.node, " ");
   if (report.disk_fault == model::disk_fault::kOlder) {
     problem.text += cat(" does not use ", report.found_disks,
-                        ", because that disk has gone back in time, as to a snapshot");
+                        ", because that disk has gone back in time, as to a snapshot, or was "
+                        "mounted or changed without DRBD");
     problem.command += report.found_disks;
     problem.advice = cat("to fill it from the other copy, run ", problem.command);
     return;

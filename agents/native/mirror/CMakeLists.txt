@@ -13,6 +13,7 @@ systole_core_library(agents_native_mirror_core
     core/write_watch.cc
     core/link_check.cc
     core/journal_mark.cc
+    core/sealed_contents.cc
     core/verification.cc
     core/witness_rule.cc
     core/rollback.cc

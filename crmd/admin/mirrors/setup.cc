@@ -168,8 +168,8 @@ Result<void> check_filled(MirrorSetup& setup) {
   for (const MirrorSide& side : setup.sides) {
     if (side.disk.facts.is_older) {
       return {Errc::kUnsafe, cat(side.disk.title,
-                                 " has gone back in time; see systole mirror "
-                                 "replace --help")};
+                                 " has gone back in time or was changed without DRBD; see systole "
+                                 "mirror replace --help")};
     }
     auto fits = require_available(setup, side);
     if (fits) fits = require_own_label(side.disk, setup.request);

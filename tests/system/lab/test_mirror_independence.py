@@ -97,6 +97,17 @@ class Independence(MirrorTest):
         self.site.place(self.standby)
         self.assert_whole([self.standby])
 
+    def test_a_disk_that_was_mounted_directly_is_filled_again(self):
+        """A read-only mount empties the journal, so a takeover would ignore all that is added to it afterwards."""
+        self.systole(self.primary, f"cluster stop {self.standby.name} --yes")
+        self.standby.run(f"mount -t ext4 -o ro {DB.disk} /mnt && umount /mnt")
+        self.standby.run("systemctl start pacemaker", timeout=SECONDS)
+        advice = f"mirror replace db {self.standby.name} {DB.disk}"
+        labs.wait_until(lambda: advice in (text := self.primary.ask("systole mirror status")) and "without DRBD" in text,
+                        SECONDS, lambda: f"the status names the disk: {self.primary.ask('systole mirror status')}", 3)
+        self.systole(self.primary, f"{advice} {YES}", "gets all data")
+        self.assert_whole()
+
     @unittest.skipIf(os.environ.get("LAB_STAGE"), "only the packages have systole-lone-start.service")
     def test_a_lone_boot_spares_a_drained_peer(self):
         """The crashed node serves again, so it has not taken its own disk for a snapshot."""

@@ -89,10 +89,12 @@ DiskChoice OwnDisk::choose() const {
   return choose_disk(known_, devices);
 }
 
-bool OwnDisk::is_older(const BlockDevice& device) const {
+std::string_view OwnDisk::change_of(const BlockDevice& device) const {
+  if (device.label.digest.empty()) return {};
   // A resync may have begun to overwrite the journal before the watcher has dropped the mark.
-  return !device.label.is_half_copied && !device.label.digest.empty() &&
-         has_gone_back(mirror_, device.name);
+  if (!device.label.is_half_copied && has_gone_back(mirror_, device.name))
+    return "has gone back in time";
+  return was_written_outside(mirror_, device.name, known_.seal) ? "was written without DRBD" : "";
 }
 
 std::string OwnDisk::name_for(const BlockDevice& device) const {
@@ -151,8 +153,8 @@ base::Result<void> OwnDisk::use(const BlockDevice& device, bool has_twin) {
 base::Result<void> OwnDisk::find() {
   if (!attached_.empty()) return check();
   DiskChoice choice = choose();
-  const bool is_too_old = choice.device && is_older(*choice.device);
-  if (is_too_old) {
+  const std::string_view change = choice.device ? change_of(*choice.device) : "";
+  if (!change.empty()) {
     choice.uncertain = {name_for(*choice.device)};
   } else if (choice.device) {
     // A file system alone may be anybody's. check() learns the disk if DRBD can attach it.
@@ -164,14 +166,13 @@ base::Result<void> OwnDisk::find() {
                               .found_disks = base::join(choice.uncertain, ",")};
   finding.disk_fault =
       choice.uncertain.empty() ? model::disk_fault::kMissing : model::disk_fault::kUncertain;
-  if (is_too_old) finding.disk_fault = model::disk_fault::kOlder;
+  if (!change.empty()) finding.disk_fault = model::disk_fault::kOlder;
   log_failure(store_finding(mirror_, finding));
   if (!known_.named.empty() && read_device(known_.named).label.has_metadata)
     log_failure(write_name(host_, base::cat(named_path_, kRefusedSuffix)));
-  if (is_too_old) {
-    return {base::Errc::kNotFound,
-            base::cat("the disk ", finding.found_disks, " of the mirror ", mirror_,
-                      " has gone back in time; see systole mirror status")};
+  if (!change.empty()) {
+    return {base::Errc::kNotFound, base::cat("the disk ", finding.found_disks, " of the mirror ",
+                                             mirror_, " ", change, "; see systole mirror status")};
   }
   return {base::Errc::kNotFound,
           base::cat("cannot find the disk of the mirror ", mirror_, ", which was ", named_path_,
@@ -231,6 +232,7 @@ base::Result<void> OwnDisk::seal() const {
     log_failure(device.label.is_half_copied ? forget_journal_mark(mirror_)
                                             : note_journal_end(mirror_, device.name));
   }
+  log_failure(note_sealed_contents(mirror_, device.name, device.label.digest));
   return store_seal(mirror_, device.label.digest);
 }
 
@@ -245,7 +247,7 @@ DiskFacts OwnDisk::show(const std::string& path) const {
   const bool is_chosen = own && own->name == name;
   const BlockDevice device = read_device(name);
   static_cast<DiskLabel&>(facts) = device.label;
-  facts.is_older = name != attached_ && is_older(device);
+  facts.is_older = name != attached_ && !change_of(device).empty();
   facts.owner = read_owners()[facts.file_system];
   facts.is_proven = !facts.is_older && !is_foreign_label(known_, facts) &&
                     (is_chosen || (!known_.seal.empty() && facts.digest == known_.seal));

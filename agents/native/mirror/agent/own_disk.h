@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "agents/native/mirror/control/disk_facts.h"
 #include "agents/native/mirror/core/disk_choice.h"
@@ -43,7 +44,8 @@ class OwnDisk {
   /// With their labels: the free devices that have the same kind and serial number.
   static std::vector<BlockDevice> read_alike(const std::string& kind, const std::string& serial);
   DiskChoice choose() const;
-  bool is_older(const BlockDevice& device) const;
+  /// Why the disk no longer has the data that DRBD left on it. Empty if it has.
+  std::string_view change_of(const BlockDevice& device) const;
   std::string name_for(const BlockDevice& device) const;
   base::Result<void> use(const BlockDevice& device, bool has_twin);
 

@@ -3,12 +3,14 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <functional>
 
 #include "agents/native/mirror/control/disk_facts.h"
 #include "agents/native/mirror/core/journal_mark.h"
+#include "agents/native/mirror/core/sealed_contents.h"
 #include "agents/native/mirror/disk/block_devices.h"
 #include "lib/process/file.h"
 #include "lib/process/unique_fd.h"
@@ -33,6 +35,10 @@ class DirectReader {
     return std::string(chunk_.data() + skipped, size);
   }
 
+  std::uint64_t size() const {
+    return static_cast<std::uint64_t>(std::max<off_t>(lseek(fd_.get(), 0, SEEK_END), 0));
+  }
+
   bool flush() const { return fdatasync(fd_.get()) == 0; }
 
  private:
@@ -50,6 +56,15 @@ std::string mark_path(const std::string& mirror) {
 
 std::optional<JournalMark> read_mark(const std::string& mirror) {
   return parse_journal_mark(process::read_file(mark_path(mirror)).value_or(""));
+}
+
+std::string contents_path(const std::string& mirror) {
+  return disk_record_path(mirror) + "-contents-1";
+}
+
+std::optional<SealedContents> contents_of(const std::string& disk) {
+  DirectReader reader(disk);
+  return read_contents(std::ref(reader), reader.size());
 }
 
 }  // namespace
@@ -76,6 +91,22 @@ bool has_journal_mark(const std::string& mirror) {
 
 base::Result<void> forget_journal_mark(const std::string& mirror) {
   return has_journal_mark(mirror) ? witness::erase_state(mark_path(mirror)) : base::Result<void>();
+}
+
+base::Result<void> note_sealed_contents(const std::string& mirror, const std::string& disk,
+                                        const std::string& seal) {
+  std::optional<SealedContents> contents = contents_of(disk);
+  if (!contents) return {base::Errc::kIo, "cannot read " + disk};
+  contents->seal = seal;
+  return witness::store_state(contents_path(mirror), to_text(*contents) + "\n");
+}
+
+bool was_written_outside(const std::string& mirror, const std::string& disk,
+                         const std::string& seal) {
+  const auto sealed = parse_sealed_contents(process::read_file(contents_path(mirror)).value_or(""));
+  if (!sealed || seal.empty() || sealed->seal != seal) return false;
+  const std::optional<SealedContents> present = contents_of(disk);
+  return present && is_written_outside(*sealed, *present);
 }
 
 }  // namespace systole::mirror

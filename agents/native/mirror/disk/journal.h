@@ -4,8 +4,9 @@
 
 #include "lib/base/result.h"
 
-/// The JournalMark that a node keeps for its copy. `disk` is the kernel's name of a block device.
-/// These functions only read that disk, but can wait for it without a limit.
+/// The JournalMark and the SealedContents that a node keeps for its copy. `disk` is the kernel's
+/// name of a block device. These functions only read that disk, but can wait for it without a
+/// limit.
 namespace systole::mirror {
 
 /// Whether the disk lacks writes that this node has seen on its copy.
@@ -16,5 +17,14 @@ base::Result<void> note_journal_end(const std::string& mirror, const std::string
 
 bool has_journal_mark(const std::string& mirror);
 base::Result<void> forget_journal_mark(const std::string& mirror);
+
+/// Stores the contents of a disk that DRBD has released. They count for as long as that seal
+/// exists.
+base::Result<void> note_sealed_contents(const std::string& mirror, const std::string& disk,
+                                        const std::string& seal);
+
+/// Whether something other than DRBD has written to the disk since it got this seal.
+bool was_written_outside(const std::string& mirror, const std::string& disk,
+                         const std::string& seal);
 
 }  // namespace systole::mirror

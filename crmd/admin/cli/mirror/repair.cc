@@ -124,8 +124,8 @@ class Repair {
   void add_objections(std::vector<std::string>& objections) const {
     if (way_ == Way::kTakeBack && disk_.facts.is_older) {
       objections.push_back(base::cat(disk_.title,
-                                     " has gone back in time, and the writes that it "
-                                     "lacks would be lost; bring the other copy back first"));
+                                     " has gone back in time or was changed without DRBD, so "
+                                     "writes can be lost; bring the other copy back first"));
     }
     if (way_ != Way::kRefill || !disk_.facts.has_own_writes) return;
     objections.push_back(

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "agents/native/mirror/core/sealed_contents.h"
+
 namespace systole::mirror {
 namespace {
 
@@ -22,6 +24,9 @@ struct Image {
   }
   JournalMark end() const { return find_journal_end(reader()).value_or(JournalMark()); }
   bool is_before(const JournalMark& mark) const { return is_before_mark(reader(), mark); }
+  SealedContents contents() const {
+    return read_contents(reader(), bytes.size()).value_or(SealedContents());
+  }
 
   std::string bytes = std::string(128 << 10, '\0');
 };
@@ -126,6 +131,34 @@ TEST(JournalMark, SaysNothingAboutAnotherFileSystem_OrAnUnreadableOne) {
   other.bytes.resize(4096);
   EXPECT_FALSE(find_journal_end(other.reader()));
   EXPECT_FALSE(parse_journal_mark("systole-journal-mark-1 file-system=a sequence=1"));
+}
+
+template <typename Disk>
+void expect_only_writes_without_drbd_are_noticed(Disk disk) {
+  disk.bytes.resize(256 << 10);
+  disk.commit();
+  const SealedContents sealed =
+      parse_sealed_contents(to_text(disk.contents())).value_or(SealedContents());
+  EXPECT_FALSE(is_written_outside(sealed, disk.contents()));
+  Disk tuned = disk;
+  tuned.put_little(1024 + 0x34, 1);
+  EXPECT_TRUE(is_written_outside(sealed, tuned.contents()));
+  disk.commit();
+  EXPECT_TRUE(is_written_outside(sealed, disk.contents()));
+  disk.put_big(disk.bytes.size() - 8192, 1);  // DRBD's activity log
+  EXPECT_FALSE(is_written_outside(sealed, disk.contents()));
+}
+
+TEST(SealedContents, TellWritesWithoutDrbd_FromThoseThroughIt) {
+  expect_only_writes_without_drbd_are_noticed(Ext4Image(16));
+  expect_only_writes_without_drbd_are_noticed(XfsImage());
+}
+
+TEST(SealedContents, AreUnknownForAnUnreadableDisk_OrAnotherFormat) {
+  const Image disk;
+  EXPECT_FALSE(read_contents(disk.reader(), 0));
+  EXPECT_FALSE(read_contents(disk.reader(), 2 * disk.bytes.size()));
+  EXPECT_FALSE(parse_sealed_contents("systole-sealed-contents-2 seal=a"));
 }
 
 }  // namespace
