@@ -11,6 +11,7 @@
 #include "crmd/prediction/reasons.h"
 #include "crmd/prediction/transition.h"
 #include "lib/base/strings.h"
+#include "lib/model/left_monitors.h"
 #include "policy/plan.h"
 #include "policy/status/queries.h"
 #include "policy/view/build_view.h"
@@ -259,8 +260,9 @@ Prediction settle(ClusterModel& cluster, const Assumptions& assumptions) {
   FencingFailures fencing_failures;
   std::set<std::string> guessed;
   for (;; ++out.transitions) {
-    const policy::Plan plan = assumptions.planner ? assumptions.planner(cluster.snapshot())
-                                                  : policy::plan(cluster.snapshot(), 1, reasons);
+    policy::Plan plan = assumptions.planner ? assumptions.planner(cluster.snapshot())
+                                            : policy::plan(cluster.snapshot(), 1, reasons);
+    model::drop_monitors_left_behind(plan.graph);
     out.after = policy::view::build_view(plan);
     if (out.transitions == 0) out.before = out.after;
     std::vector<Step> planned;

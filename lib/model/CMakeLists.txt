@@ -5,6 +5,6 @@ systole_core_library(lib_model
     mirror_report.cc progress_text.cc
     node_warnings.cc text.cc properties.cc waits.cc
     impairments.cc fence_method.cc agent_traits.cc service.cc witness.cc
-    readiness.cc rows.cc agent_hazard.cc drbd_state.cc data_journal.cc
+    readiness.cc rows.cc agent_hazard.cc drbd_state.cc data_journal.cc left_monitors.cc
   DEPS lib_base
 )

@@ -29,6 +29,7 @@
 #include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 #include "lib/model/abandoned_stops.h"
+#include "lib/model/left_monitors.h"
 #include "lib/model/owed_work.h"
 #include "lib/xml/document.h"
 
@@ -268,6 +269,7 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
   coordination.held = list_held_work(graph, holds, unfinished);
   coordination.leftover_claims = list_leftover_claims(state.ledger);
   const std::uint32_t number = ++coordination.transitions;
+  model::drop_monitors_left_behind(reordered);
   put_recoveries_first(reordered, state.attributes.table);
   Transition transition(std::move(reordered), number);
   std::size_t held = 0;

@@ -25,7 +25,9 @@ systole_executable(policy_properties
 )
 add_test(NAME policy_properties COMMAND policy_properties --clusters 1000)
 add_test(NAME policy_properties_blocked_remote COMMAND policy_properties --first 155303289 --clusters 1)
-set_tests_properties(policy_properties policy_properties_blocked_remote PROPERTIES LABELS "unit;release" TIMEOUT 600)
+add_test(NAME policy_properties_fenced_guest COMMAND policy_properties --file ${CMAKE_CURRENT_SOURCE_DIR}/leaves_fenced_guest.xml)
+set_tests_properties(policy_properties policy_properties_blocked_remote policy_properties_fenced_guest
+                     PROPERTIES LABELS "unit;release" TIMEOUT 600)
 
 # Takeovers from a node with every history of failures. `./dev test --long` tries all cases.
 systole_executable(policy_takeovers

@@ -91,6 +91,7 @@ class Life {
     for (int plans = 1;; ++plans) {
       Planned next = cluster.plan();
       if (verbose_) show(cluster, next);
+      check_monitors(cluster, violations_);
       check_copies(done, next, violations_);
       if (!violations_.empty()) return;
       const std::vector<std::string> left = real_actions(next.plan.graph);
@@ -173,8 +174,11 @@ struct Tally {
                   violation.property.c_str(), violation.text.c_str());
     }
     if (violations.empty()) return;
-    std::puts(
-        base::cat("  replay: policy_properties --first ", seed, " --clusters 1 --verbose").c_str());
+    // With the ceiling, the replay of a seed that endangers no data fails only once it does.
+    std::puts(base::cat("  replay: policy_properties --first ", seed, " --clusters 1",
+                        std::ranges::any_of(violations, is_of_safety) ? "" : " --ceiling 1",
+                        " --verbose")
+                  .c_str());
   }
 };
 

@@ -515,6 +515,11 @@ void check_plan(const TestCluster& cluster, const Planned& planned, Trust trust,
   check_unrelated(cluster, planned, violations);
 }
 
+void check_monitors(const TestCluster& cluster, Violations& violations) {
+  for (const std::string& monitor : cluster.failed_monitors())
+    violations.push_back({"monitored", monitor + " runs after its resource has left"});
+}
+
 void check_copies(const Planned& done, const Planned& next, Violations& violations) {
   ResultChecker(done, next, violations).check();
 }

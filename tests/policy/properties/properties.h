@@ -41,6 +41,10 @@ void check_plan(const TestCluster& cluster, const Planned& planned, Trust trust,
 ///           and those of resources that are not configured any more.
 void check_copies(const Planned& done, const Planned& next, Violations& violations);
 
+/// What holds for the plan that a cluster has just carried out:
+///   monitored  no monitor expects a resource on a node where the plan has stopped or fenced it
+void check_monitors(const TestCluster& cluster, Violations& violations);
+
 /// The actions of a transition that somebody has to do: KEY on NODE.
 std::vector<std::string> real_actions(const model::TransitionGraph& graph);
 

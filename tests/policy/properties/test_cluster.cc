@@ -5,6 +5,7 @@
 #include "crmd/prediction/transition.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
+#include "lib/model/left_monitors.h"
 #include "lib/xml/write.h"
 #include "tests/policy/properties/cluster_generator.h"
 
@@ -97,7 +98,11 @@ bool TestCluster::carry_out(const policy::Plan& plan) {
   const policy::Status& status = *plan.status;
   stopped_.clear();
   copy_.set_now(++now_);  // results of different nodes are told apart by the time
-  const auto end = policy::tool::execute(plan.graph, [&](const model::GraphAction& action) {
+  failed_monitors_.clear();
+  // The coordinator does this to each plan that it accepts.
+  model::TransitionGraph graph = plan.graph;
+  model::drop_monitors_left_behind(graph);
+  const auto end = policy::tool::execute(graph, [&](const model::GraphAction& action) {
     follow(action);
     perform(status, action);
     return true;
@@ -148,7 +153,7 @@ void TestCluster::perform(const policy::Status& status, const model::GraphAction
   int rc = 0;
   const std::string expected(attribute_of(action, "CRM_meta_op_target_rc"));
   if (!expected.empty()) rc = std::stoi(expected);
-  if (finds_nothing(action)) return;
+  if (finds_nothing(action)) failed_monitors_.push_back(cat(action.key, " on ", action.node));
   copy_.record(action, {action.resource->id, action.resource->id, rc});
 }
 

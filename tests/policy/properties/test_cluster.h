@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "crmd/tools/crm_simulate/cluster_copy.h"
 #include "lib/model/snapshot.h"
@@ -29,6 +30,8 @@ class TestCluster {
   /// Carries a plan out, every action with success, as a cluster would: nodes leave, failures are
   /// forgotten, fenced nodes are down. False: actions wait for what never happens.
   bool carry_out(const policy::Plan& plan);
+  /// The monitors that the last plan has started where it had stopped or fenced their resource.
+  const std::vector<std::string>& failed_monitors() const { return failed_monitors_; }
 
   policy::tool::ClusterCopy& copy() { return copy_; }
   xml::Element root() const {
@@ -44,8 +47,7 @@ class TestCluster {
  private:
   /// Keeps what is stopped in this transition.
   void follow(const model::GraphAction& action);
-  /// A recurring monitor begins again with the connection to a node, even for a resource that has
-  /// left meanwhile. It would fail; here it leaves no trace.
+  /// Whether the action is a monitor that expects a resource which this transition has ended.
   bool finds_nothing(const model::GraphAction& action) const;
   void perform(const policy::Status& status, const model::GraphAction& action);
   void fence(const policy::Status& status, const model::GraphAction& action);
@@ -59,6 +61,7 @@ class TestCluster {
   policy::tool::ClusterCopy copy_;
   std::int64_t now_ = 0;
   std::set<std::pair<std::string, std::string>> stopped_;  ///< resources and nodes
+  std::vector<std::string> failed_monitors_;
 };
 
 }  // namespace systole::properties

@@ -15,6 +15,15 @@ TEST_F(RemoteNodes, RecurringOperationsThatEndedThere_AreForgotten) {
   EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
 }
 
+TEST_F(RemoteNodes, Monitor_DoesNotStart_WhereThePlanStopsItsResource) {
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor, on_far("stop", holder_)});
+  const auto orders = group_.effects<effect::Execute>(holder_);
+  ASSERT_EQ(orders.size(), 1U);
+  EXPECT_EQ(orders.front().operation.task, "stop");
+}
+
 TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
   plan({on_far("start", holder_)});
   finish(holder_, 0);
