@@ -197,7 +197,7 @@ Result<base::Milliseconds> allow_for_kdump(fences::DevicePlan& device) {
   const auto given = device.parameters.find("timeout");
   const base::Milliseconds wait = given == device.parameters.end()
                                       ? kAgentDefault
-                                      : base::parse_duration(given->second).value_or({});
+                                      : text::parse_strict_duration(given->second).value_or({});
   if (wait <= base::Milliseconds() || wait > std::chrono::hours(1)) {
     return {Errc::kUsage, "the timeout of fence_kdump must be from 1 to 3600 seconds"};
   }

@@ -177,7 +177,7 @@ class FenceAdd(OnFile):
         """None of them changes anything."""
         for words, text in ((PING, "cannot stop a running node"), ("kdump", "cannot stop a running node"), ("", "hypervisor"),
                             (f"{SWITCH} --fallback", "no other fence device"), (f"{IPMI} --second-supply", "for power switches"),
-                            ("kdump timeout=soon", "from 1 to 3600")):
+                            ("kdump timeout=soon", "from 1 to 3600"), ("kdump timeout=1m30", "from 1 to 3600")):
             self.assert_rejected(words, FAILED, text)
         self.add(SWITCH)
         self.assert_rejected(f"{SWITCH} --second-supply", FAILED, "no other power switch")
