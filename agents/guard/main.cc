@@ -64,6 +64,7 @@ base::Result<void> try_each_url(const Settings& settings) {
     Etcd etcd({settings.id, {url}});
     base::Result<void> done = act_once("try", etcd);
     if (!done) done = act_once("try", etcd);
+    if (done) done = etcd.check_durability();
     if (!done) return done;
   }
   return {};

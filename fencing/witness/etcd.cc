@@ -12,6 +12,7 @@
 #include "lib/model/witness.h"
 #include "lib/process/boot_clock.h"
 #include "lib/process/file.h"
+#include "lib/witness/etcd_version.h"
 
 namespace systole::witness {
 namespace {
@@ -26,6 +27,7 @@ constexpr std::chrono::minutes kTrialWriteInterval{30};
 constexpr long kHttpOk = 200;
 constexpr long kHttpUnauthorized = 401;
 constexpr long kHttpForbidden = 403;
+constexpr long kHttpNotFound = 404;
 
 gnutls_datum_t datum_of(std::string& text) {
   return {reinterpret_cast<unsigned char*>(text.data()), static_cast<unsigned>(text.size())};
@@ -118,6 +120,20 @@ RecordResult parse_etcd_answer(std::string_view body) {
           .revision = revision};
 }
 
+base::Result<void> judge_etcd_durability(std::string_view status, std::string_view members) {
+  const std::string version = text_in(Json::parse(status, nullptr, false), "version");
+  if (!loses_writes_alone(version)) return {};
+  const Json answer = Json::parse(members, nullptr, false);
+  const auto list = answer.find("members");
+  const auto votes = [](const Json& member) { return part_of(member, "isLearner") != true; };
+  if (list != answer.end() && list->is_array() && std::ranges::count_if(*list, votes) > 1)
+    return {};
+  return {base::Errc::kUnsupported,
+          base::cat("etcd ", version,
+                    " with one member can lose an acknowledged write in a crash; a witness needs ",
+                    kDurableEtcdVersions)};
+}
+
 Etcd::Etcd(Settings settings)
     : settings_(std::move(settings)),
       curl_(curl_easy_init(), curl_easy_cleanup),
@@ -182,6 +198,12 @@ base::Result<void> Etcd::erase() {
   return body ? base::Result<void>() : body.error();
 }
 
+base::Result<void> Etcd::check_durability() {
+  // Somebody else's etcd may refuse these requests.
+  const std::string status = post("maintenance/status", "{}").value_or("");
+  return judge_etcd_durability(status, post("cluster/member/list", "{}").value_or(""));
+}
+
 std::optional<std::int64_t> Etcd::expires() const {
   return earlier(own_end_, server_end_);
 }
@@ -224,6 +246,8 @@ base::Result<std::string> Etcd::post_once(std::string_view method, const std::st
   if (code == CURLE_OK)
     reason = base::cat("HTTP status ", status, " ",
                        text_in(Json::parse(answer, nullptr, false), "message"));
+  if (status == kHttpNotFound)
+    reason = base::cat(base::trim(reason), "; a witness needs etcd 3.4 or later with its gateway");
   const bool is_refused =
       is_refusal(code, reason) || status == kHttpUnauthorized || status == kHttpForbidden;
   return {is_refused ? base::Errc::kPermission : base::Errc::kIo,

@@ -18,6 +18,8 @@ class Etcd {
 
   RecordResult call(const RecordCall& call);
   base::Result<void> erase();
+  /// Fails if this etcd is known to lose acknowledged writes in a crash.
+  base::Result<void> check_durability();
 
   const Settings& settings() const { return settings_; }
   /// Why the last call has failed, for people.
@@ -48,5 +50,8 @@ class Etcd {
 
 /// Reads the body of a successful answer to a range request or a transaction.
 RecordResult parse_etcd_answer(std::string_view body);
+
+/// Judges the bodies of the answers about the status and the members. Either may be empty.
+base::Result<void> judge_etcd_durability(std::string_view status, std::string_view members);
 
 }  // namespace systole::witness

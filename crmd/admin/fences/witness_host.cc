@@ -1,9 +1,12 @@
 #include "crmd/admin/fences/witness_host.h"
 
+#include <algorithm>
+
 #include "crmd/admin/machines/calling_user.h"
 #include "crmd/admin/machines/network.h"
 #include "crmd/admin/machines/ssh_routes.h"
 #include "lib/base/strings.h"
+#include "lib/witness/etcd_version.h"
 
 namespace systole::crmd::fences {
 namespace {
@@ -96,6 +99,24 @@ base::Result<void> execute_in_order(machines::Machine& host,
   return {};
 }
 
+base::Result<void> require_etcd(machines::Machine& host) {
+  const auto found = host.attempt({{"test", "-x", "/usr/bin/etcd"}});
+  if (!found) return found.error();
+  if (found->code != 0)
+    return {base::Errc::kNoSuchFile, host.name() + " needs the package etcd-server"};
+  // On ARM, older releases do not even print their version without this variable.
+  const auto shown = host.attempt(
+      {{"sh", "-c", "ETCD_UNSUPPORTED_ARCH=$(dpkg --print-architecture) /usr/bin/etcd --version"}});
+  if (!shown) return shown.error();
+  const std::vector<std::string_view> words = base::split(shown->out, " \n");
+  const auto label = std::ranges::find(words, "Version:");
+  if (words.end() - label < 2 || !witness::loses_writes_alone(label[1])) return {};
+  return {base::Errc::kUnsupported,
+          base::cat(host.name(), " has etcd ", label[1],
+                    ", which can lose an acknowledged write in a crash; a witness needs ",
+                    witness::kDurableEtcdVersions)};
+}
+
 }  // namespace
 
 base::Result<std::unique_ptr<machines::Machine>> connect_to_witness_host(
@@ -114,10 +135,7 @@ base::Result<std::string> witness_address(const std::string& destination) {
 }
 
 base::Result<int> choose_etcd_port(machines::Machine& host) {
-  const auto found = host.attempt({{"test", "-x", "/usr/bin/etcd"}});
-  if (!found) return found.error();
-  if (found->code != 0)
-    return {base::Errc::kNoSuchFile, host.name() + " needs the package etcd-server"};
+  if (auto usable = require_etcd(host); !usable) return usable.error();
   const auto output = host.run({{"sh", "-s"}, kFreePortScript});
   if (!output) return output.error();
   if (const auto port = base::parse_integer<int>(base::trim(*output))) return *port;

@@ -49,9 +49,11 @@ base::Result<void> require_drbd(machines::Machine& node) {
   const auto module = node.attempt({{"modinfo", "--field", "version", "drbd"}});
   if (!module) return module.error();
   if (module->code != 0) {
-    return {base::Errc::kNoSuchFile,
-            base::cat("the kernel of ", node.name(),
-                      " has no module drbd; boot a kernel that has it, such as Debian's")};
+    return {
+        base::Errc::kNoSuchFile,
+        base::cat("the kernel of ", node.name(),
+                  " has no module drbd; boot a kernel that has it, such as Debian's. On Ubuntu, "
+                  "install the package linux-modules-extra-$(uname -r)")};
   }
   if (!module->out.starts_with("9.")) return {};
   return {base::Errc::kUnsupported,

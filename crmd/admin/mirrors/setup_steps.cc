@@ -16,6 +16,26 @@
 namespace systole::crmd::mirrors {
 namespace {
 
+/// The defaults of a new mkfs.xfs need a new kernel, which the standby may not have. xfsprogs comes
+/// with the settings for each long-term kernel, so this adds the oldest ones from Debian 12's on.
+/// xfsprogs 6.1 cannot read its own file, and older releases have none; their defaults suit.
+base::Result<void> limit_xfs_features(machines::Machine& node, machines::Job& mkfs) {
+  for (const std::string_view kernel : {"6.1", "6.6", "6.12"}) {
+    machines::Job limited = mkfs;
+    limited.argv.insert(
+        limited.argv.begin() + 1,
+        {"-c", base::cat("options=/usr/share/xfsprogs/mkfs/lts_", kernel, ".conf")});
+    machines::Job dry_run = limited;
+    dry_run.argv.insert(dry_run.argv.begin() + 1, "-N");
+    const auto tried = node.attempt(dry_run);
+    if (!tried) return tried.error();
+    if (tried->code != 0) continue;
+    mkfs = std::move(limited);
+    break;
+  }
+  return {};
+}
+
 /// Prints a checksum of the first 4 MiB of a disk, and of seven more pieces that are $1 MiB apart.
 constexpr std::string_view kSampleScript = R"(for i in 0 1 2 3 4 5 6 7; do
   dd if="$0" iflag=direct status=none bs=1M count=$((i ? 1 : 4)) skip=$((i * $1)); done | cksum)";
@@ -300,6 +320,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     machines::Job mkfs{mkfs_command(setup_.request, setup_.uuid), "", std::chrono::hours(1)};
     mkfs.argv.push_back(device_in(setup_.text));
     base::Result<void> done = drbdadm(source_, name_, {"primary"});
+    if (done && setup_.request.type == "xfs") done = limit_xfs_features(source_, mkfs);
     if (done) done = source_.execute(mkfs);
     if (done) done = source_.execute({{"mkdir", "-p", "--", mount_point_}});
     if (done) done = source_.execute({{"mount", device_in(setup_.text), mount_point_}});

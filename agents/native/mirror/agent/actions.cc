@@ -231,7 +231,8 @@ Result<void> load_driver(const Call& call) {
   return {Errc::kUnsupported,
           cat("the kernel ", std::string_view(host.release), " cannot run the mirror: ",
               loaded ? "it has DRBD " + driver.version : "modprobe drbd failed",
-              "; boot a kernel with DRBD 8.4")};
+              "; boot a kernel with DRBD 8.4",
+              loaded ? "" : ", or on Ubuntu install linux-modules-extra-$(uname -r)")};
 }
 
 Outcome start(const Call& call) {

@@ -4,9 +4,27 @@
 #include "fencing/witness/core/messages.h"
 #include "fencing/witness/etcd.h"
 #include "lib/witness/board.h"
+#include "lib/witness/etcd_version.h"
 
 namespace systole::witness {
 namespace {
+
+TEST(EtcdVersion, OnlyTheReleasesBeforeTheFixLoseWrites) {
+  for (const char* version : {"2.3.8", "3.3.25", "3.4.20", "3.5.0-rc.1", "3.5.4"})
+    EXPECT_TRUE(loses_writes_alone(version)) << version;
+  for (const char* version : {"3.4.21", "3.4.100", "3.5.5", "3.6.0", "4.0.0", "", "3.4", "a.b.c"})
+    EXPECT_FALSE(loses_writes_alone(version)) << version;
+}
+
+TEST(EtcdVersion, AnOldReleaseNeedsSeveralVotingMembers) {
+  const char* const old = R"({"version":"3.4.16"})";
+  EXPECT_TRUE(judge_etcd_durability(old, R"({"members":[{},{},{}]})"));
+  EXPECT_FALSE(judge_etcd_durability(old, R"({"members":[{}]})"));
+  EXPECT_FALSE(judge_etcd_durability(old, R"({"members":[{},{"isLearner":true}]})"));
+  EXPECT_FALSE(judge_etcd_durability(old, ""));
+  EXPECT_TRUE(judge_etcd_durability(R"({"version":"3.4.23"})", R"({"members":[{}]})"));
+  EXPECT_TRUE(judge_etcd_durability("", ""));
+}
 
 TEST(WitnessFormats, VersionOneOfThePromisesOpens) {
   const std::string text =

@@ -168,6 +168,7 @@ JobResult fake_sh(const Process& process) {
   }
   if (mentions("umount")) return run_program({process.world, process.host, {"umount"}});
   if (mentions("passwd %U")) return printed(process.host.recall("owners"));
+  if (mentions("etcd --version")) return printed(process.host.recall("etcd version"));
   if (mentions("promote_secondaries")) return printed();
   // These scripts look for obstacles, and find none.
   const Words queries = {"corosync -t", "command -v", "drbdadm dump", "find ", "cksum", "dpkg"};
@@ -201,7 +202,10 @@ Programs all_programs() {
   all["nproc"] = [](const Process& process) {
     return printed(process.host.memory.contains("one processor") ? "1" : "2");
   };
-  all["modinfo"] = [](const Process& process) { return printed(process.host.recall("driver")); };
+  all["modinfo"] = [](const Process& process) {
+    const std::string version = process.host.recall("driver");
+    return version == "none" ? exited(1) : printed(version);
+  };
   all["stat"] = [](const Process&) { return printed("@2"); };
   all["realpath"] = [](const Process& process) { return printed(process.argv.back() + "\n"); };
   for (const char* name :

@@ -149,6 +149,19 @@ JobResult fake_mkfs(const Process& process) {
   return fake_resize2fs(process);
 }
 
+/// The host's memory names the only settings that its xfsprogs can read.
+JobResult fake_mkfs_xfs(const Process& process) {
+  const auto option = std::ranges::find(process.argv, "-c");
+  const std::string settings = option == process.argv.end() ? "" : *(option + 1);
+  if (!settings.empty() && settings != process.host.recall("xfs settings")) return exited(1);
+  if (process.has("-N")) return printed();
+  process.host.memory["xfs features"] = settings;
+  const std::string uuid = *(std::ranges::find(process.argv, "-m") + 1);
+  replicate(process, "file system", "xfs " + uuid.substr(uuid.find('=') + 1));
+  replicate(process, "data", "");
+  return fake_resize2fs(process);
+}
+
 JobResult fake_dumpe2fs(const Process& process) {
   return printed(cat("Block count:   ", mebibytes(process.host, "file system size") << 8U,
                      "\nBlock size:    4096\n"));
@@ -196,6 +209,7 @@ Programs storage_programs() {
           {"wipefs", fake_wipefs},
           {"resize2fs", fake_resize2fs},
           {"mkfs.ext4", fake_mkfs},
+          {"mkfs.xfs", fake_mkfs_xfs},
           {"dumpe2fs", fake_dumpe2fs},
           {"mount", fake_mount},
           {"umount", fake_mount},

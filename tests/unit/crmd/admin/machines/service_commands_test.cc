@@ -404,6 +404,22 @@ TEST_F(ServiceCommands, MirrorObjectsToAnUntestedDriver) {
   EXPECT_FALSE(host("node1").memory.contains("mirror size"));
 }
 
+TEST_F(ServiceCommands, MirrorWithoutTheModule_NamesUbuntusPackage) {
+  host("node2").memory["driver"] = "none";
+  EXPECT_TRUE(run(cat(kAddMirror, kConsent)).says("linux-modules-extra-$(uname -r)"));
+}
+
+TEST_F(ServiceCommands, MirrorWithXfs_HasOnlyTheFeaturesOfTheOldestKernel) {
+  const World before = world();
+  for (const std::string settings : {"options=/usr/share/xfsprogs/mkfs/lts_6.1.conf",
+                                     "options=/usr/share/xfsprogs/mkfs/lts_6.6.conf", ""}) {
+    world() = before;
+    host("node1").memory["xfs settings"] = settings;
+    given(cat("service add web --mirror /dev/sdb,/srv/data,xfs --unit nginx", kConsent));
+    EXPECT_EQ(host("node1").memory.at("xfs features"), settings);
+  }
+}
+
 TEST_F(ServiceCommands, MirrorConvert) {
   given(cat(kAddMirror, kConsent));
   for (const char* name : {"node1", "node2"}) {

@@ -73,6 +73,15 @@ class WitnessCommands : public FaultFixture {
   }
 };
 
+TEST_F(WitnessCommands, Add_RefusesAnEtcdThatCanLoseAWrite) {
+  for (const char* version : {"3.3.25", "3.4.16", "3.5.4"}) {
+    host("node3").memory["etcd version"] = cat("etcd Version: ", version, "\nGo Version: go1.13\n");
+    expect_no_effect(kAddWitness, cat("has etcd ", version, ", which can lose"));
+  }
+  host("node3").memory["etcd version"] = "etcd Version: 3.4.23\nGo Version: go1.19.8\n";
+  given(kAddWitness);
+}
+
 TEST_F(WitnessCommands, Add_GivesAnEarlierWitnessItsOwnUser_AndKeepsTheRecord) {
   given(kAddWitness);
   const std::string before = settings("node1");
