@@ -24,6 +24,7 @@ std::vector<std::string> systole::fuzz::seeds() {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   if (const auto lists = follow::parse_machine_files(text)) lists->is_identity("/etc/hostname");
+  follow::parse_scope(text).covers("/etc/a");
   const follow::Tables tables = follow::read_tables({text, text, text, text}, {"node1"});
   for (const auto& [key, content] : tables.entries) {
     static_cast<void>(follow::plan_account(tables, key, text));

@@ -1,8 +1,10 @@
-// The messages of the ticklers, and what the lists make of them.
+// The messages of the ticklers, and what the lists make of them. Also the ARP and neighbour
+// discovery packets in which a tickler looks for a conflict.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
+#include "agents/native/ip/packets.h"
 #include "crmd/tickler/core/lists.h"
 #include "crmd/tickler/core/segment.h"
 #include "tests/fuzz/fuzz_target.h"
@@ -25,6 +27,8 @@ std::vector<std::string> systole::fuzz::seeds() {
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  for (const std::string_view address : {"10.10.10.10", "a0a:a0a:a0a:a0a:a0a:a0a:a0a:a0a"})
+    systole::native::ip::claims({data, size}, *systole::netlink::IpAddress::parse(address));
   const auto update = tickler::decode_update(bytes);
   if (!update) return 0;
   if (encode(*update) != bytes) __builtin_trap();

@@ -20,6 +20,7 @@ std::vector<std::string> systole::fuzz::seeds() {
           "systole-witness-3 rights=holder=a terms=a=2000,b=2000 relying=a boots=a=1 clones=a=2",
           to_text(witness::PeerMessage()),
           to_text(model::WitnessReport()),
+          R"({"version":"3.4.16","members":[{"isLearner":true},{}]})",
           answer};
 }
 
@@ -34,6 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       board && witness::parse_board(to_text(*board)) != board)
     __builtin_trap();
   systole::model::parse_witness_report(text);
+  static_cast<void>(witness::judge_etcd_durability(text, text));
   const std::optional<witness::Record> record = witness::parse_record(text);
   if (record && witness::parse_record(to_text(*record)) != record) __builtin_trap();
   witness::BootMemory memory = witness::parse_boot_memory(text).value_or(witness::BootMemory());
