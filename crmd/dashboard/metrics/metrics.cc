@@ -1,5 +1,6 @@
 #include "crmd/dashboard/metrics/metrics.h"
 
+#include <malloc.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -67,6 +68,8 @@ Collector::Read history_reader(const std::shared_ptr<SharedText>& out) {
     if (!source) return source.error();
     auto result = series->read(**source, now);
     out->set(series->text());
+    // A read sorts a copy of all kept events. glibc would keep the memory of the largest copy.
+    malloc_trim(0);
     return result;
   };
 }
