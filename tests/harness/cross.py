@@ -20,7 +20,7 @@ PACKAGES = f"g++-{GCC}-{TRIPLET} qemu-user"
 PRUNE = "dpkg --remove --force-depends libc6-dev-arm64-cross libc6-arm64-cross linux-libc-dev-arm64-cross"
 LOADER = f"{MOUNT}/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2 --library-path {MOUNT}/usr/lib/x86_64-linux-gnu"
 BINUTILS = ("ar", "as", "ld", "nm", "objcopy", "objdump", "ranlib", "readelf", "strip")
-# The compiler looks here for the programs that it starts.
+# The compiler looks here first for the programs that it starts, and for its libraries.
 HELPERS = "/usr/local/libexec/cross/"
 # The tests need the static runtime too, because the release has no shared one of this GCC.
 COMPILER_OPTIONS = f"-B{HELPERS} -static-libstdc++ -static-libgcc"
@@ -79,4 +79,7 @@ def lend_compiler(root: roots.Root, work: pathlib.Path) -> None:
         lend_program(root, HELPERS + name, f"/usr/bin/{TRIPLET}-{name}")
     for name in ("cc1", "cc1plus", "collect2"):
         lend_program(root, HELPERS + name, f"/usr/libexec/gcc-cross/{TRIPLET}/{GCC}/{name}")
+    # The C++ library calls one function that Debian 12 lacks. The older one differs only in that it reads no binary numbers.
+    root.run(f"/usr/local/bin/{TRIPLET}-objcopy --redefine-sym __isoc23_strtoul=strtoul"
+             f" {MOUNT}/usr/lib/gcc-cross/{TRIPLET}/{GCC}/libstdc++.a {HELPERS}libstdc++.a")
     root.file("/usr/local/bin/qemu-aarch64").symlink_to(f"{MOUNT}/usr/bin/qemu-aarch64")
