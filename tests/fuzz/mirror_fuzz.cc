@@ -6,6 +6,7 @@
 #include "agents/native/mirror/core/driver.h"
 #include "agents/native/mirror/core/journal_mark.h"
 #include "agents/native/mirror/core/peer_message.h"
+#include "agents/native/mirror/core/sealed_contents.h"
 #include "agents/native/mirror/core/tuning.h"
 #include "agents/native/mirror/core/verification.h"
 #include "agents/native/mirror/core/write_count.h"
@@ -35,6 +36,7 @@ std::vector<std::string> systole::fuzz::seeds() {
           to_text(mirror::PeerMessage{.token = "a", .window_seconds = 9, .is_linked = true}),
           to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
           to_text(model::MirrorReport()),
+          to_text(mirror::SealedContents{"a", "b", "c"}),
           "common { net { a \"b;\"; } } # c\nresource db { on a { disk /dev/a; } on b c { } }"};
 }
 
@@ -57,6 +59,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto end = mirror::find_journal_end(disk); end && mirror::is_before_mark(disk, *end))
     __builtin_trap();
   read_twice(mirror::parse_journal_mark, text);
+  mirror::read_contents(disk, size);
+  read_twice(mirror::parse_sealed_contents, text);
   systole::model::DrbdEvents events;
   systole::model::read_event(text, events);
   read_twice(mirror::parse_peer_message, text);
