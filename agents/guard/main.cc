@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agents/guard/guard_daemon.h"
+#include "fencing/witness/emergency_claim.h"
 #include "fencing/witness/etcd.h"
 #include "fencing/witness/guard_files.h"
 #include "fencing/witness/hand_over.h"
@@ -24,8 +25,10 @@ namespace {
 
 constexpr const char* kGuardUsage =
     "usage: systole-guard [report | try FILE | create FILE | follow FILE | delete FILE]\n"
+    "       systole-guard read|take|force NODE [MIRROR...]\n"
     "It talks to the witness of a cluster; see 'systole fence add witness'.\n";
 constexpr auto kActions = std::to_array<std::string_view>({"try", "create", "follow", "delete"});
+constexpr auto kClaimActions = std::to_array<std::string_view>({"read", "take", "force"});
 constexpr int kExitUsage = 64;
 constexpr int kHighestNice = -20;
 
@@ -90,6 +93,28 @@ base::Result<void> act(std::string_view action, const std::string& path) {
   return done;
 }
 
+/// `words` are the action, the node and its mirrors.
+base::Result<void> act_for_emergency(const std::vector<std::string>& words) {
+  const auto settings = read_settings(std::string(kSettingsPath));
+  auto promises = settings ? read_promises() : settings.error();
+  if (!promises) return promises.error();
+  if (promises->id != settings->id) promises->revision.reset();
+  const EmergencyClaim claim{words[1], {words.begin() + 2, words.end()}, *std::move(promises)};
+  Etcd etcd(*settings);
+  const CallRecord call = [&](const RecordCall& wanted) {
+    RecordResult result{.trouble = std::string(model::witness_trouble::kUnarmed)};
+    // After a failure, the client goes on to the next member.
+    for (std::size_t i = 0; !result.trouble.empty() && i < settings->urls.size(); ++i)
+      result = etcd.call(wanted);
+    return result;
+  };
+  if (words[0] != "read")
+    return record_claim(call, claim,
+                        words[0] == "force" ? PeerRights::kOverruled : PeerRights::kRespected);
+  std::puts(model::to_text(judge_claim(call({RecordCall::Kind::kProbe}), claim)).c_str());
+  return {};
+}
+
 int run(const std::vector<std::string>& words) {
   if (words.size() == 1 && words[0] == "report") {
     const Board board = BoardReader().read().value_or(Board());
@@ -98,12 +123,13 @@ int run(const std::vector<std::string>& words) {
   }
   curl_global_init(CURL_GLOBAL_DEFAULT);
   if (words.empty()) return serve();
-  if (words.size() != 2 || std::ranges::count(kActions, words[0]) == 0) {
+  const bool is_claim = words.size() >= 2 && std::ranges::contains(kClaimActions, words[0]);
+  if (!is_claim && (words.size() != 2 || std::ranges::count(kActions, words[0]) == 0)) {
     const bool is_asked = words[0] == "--help";
     std::fputs(kGuardUsage, is_asked ? stdout : stderr);
     return is_asked ? 0 : kExitUsage;
   }
-  const base::Result<void> done = act(words[0], words[1]);
+  const base::Result<void> done = is_claim ? act_for_emergency(words) : act(words[0], words[1]);
   if (!done) std::fprintf(stderr, "%s\n", done.error().message.c_str());
   return done ? 0 : 1;
 }

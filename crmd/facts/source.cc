@@ -22,6 +22,7 @@
 #include "lib/history/access_filter.h"
 #include "lib/history/open_source.h"
 #include "lib/ipc/credentials.h"
+#include "lib/model/emergency.h"
 #include "lib/model/readiness.h"
 #include "lib/text/masking.h"
 #include "lib/text/time_text.h"
@@ -236,6 +237,10 @@ Result<std::unique_ptr<client::CibClient>> connect(const client::CibSource& cib)
     error.message += "\nRun the command with sudo, or as a member of the group haclient.";
   }
   if (error.code != Errc::kNotConnected) return error;
+  if (!cib.remote && ::access(std::string(model::kEmergencyFolder).c_str(), F_OK) == 0) {
+    error.message += base::cat("\nThis node ", model::kEmergencyAdvice);
+    return error;
+  }
   error.message +=
       cib.remote
           ? "\nCheck CIB_server and CIB_port, and that the cluster listens on that port."

@@ -17,7 +17,7 @@ std::string planner_reason(std::string_view reason);
 /// others.
 std::optional<std::string> stopped_dependency(const policy::Plan& plan, policy::RscId rsc);
 
-/// Why `node` cannot take any resource: "node1 is in standby". Nothing if it can.
+/// Why `node` cannot take any resource: "node1 is drained". Nothing if it can.
 std::optional<std::string> unavailability(const policy::Plan& plan, policy::NodeId node);
 
 /// What excludes a resource from a node.

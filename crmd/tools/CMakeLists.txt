@@ -68,7 +68,7 @@ systole_library(crmd_tools
     xml_input.cc
     cibadmin/upgrade.cc
     crm_attribute/agent_values.cc
-  DEPS lib_base lib_cib lib_cib_model lib_cli lib_client lib_ipc lib_merge lib_model lib_ocf
+  DEPS lib_base lib_cib lib_cib_model lib_cli lib_client lib_ipc lib_merge lib_model lib_ocf lib_ocf_manual_action
        lib_process_child lib_xml
        crmd_schema_notice crmd_tickets policy_core policy_render
 )

@@ -8,7 +8,8 @@ systole_core_library(fencing_witness_core
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 find_package(nlohmann_json 3.11 REQUIRED)
 systole_library(fencing_witness
-  SOURCES cib_follower.cc configuration.cc etcd.cc guard_files.cc hand_over.cc peer_link.cc shared_link.cc
+  SOURCES cib_follower.cc configuration.cc emergency_claim.cc etcd.cc guard_files.cc hand_over.cc peer_link.cc
+          shared_link.cc
   DEPS fencing_configuration fencing_witness_core lib_client lib_cluster lib_corosync_conf lib_netlink lib_ocf lib_witness
   SYSTEM PkgConfig::CURL PkgConfig::GNUTLS nlohmann_json::nlohmann_json
 )

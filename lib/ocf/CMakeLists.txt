@@ -13,5 +13,7 @@ systole_library(lib_ocf
     unit_name.cc
   DEPS lib_base lib_model lib_xml lib_process lib_ocf_init_script
 )
+# For the tools that run an agent themselves.
+systole_library(lib_ocf_manual_action SOURCES manual_action.cc DEPS lib_ocf)
 # For small programs.
 systole_library(lib_ocf_init_script SOURCES init_script.cc DEPS lib_process_child)

@@ -17,6 +17,8 @@ ARGUMENTS = {
     "cluster stop": ("@nodes", "..."),
     "cluster restart": ("@nodes", "..."),
     "cluster unblock": ("@nodes", "..."),
+    "emergency start": ("@resources", "..."),
+    "emergency stop": ("@resources", "..."),
     "fence add": ("@fence-agents",),
     "fence test": ("@nodes",),
     "fence remove": ("@resources", "..."),

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/admin/machines/emergency.h"
 #include "crmd/admin/machines/network.h"
 #include "crmd/admin/machines/retry.h"
 #include "crmd/facts/node_names.h"
@@ -76,6 +77,10 @@ Result<Steps> plan_start(const std::vector<Machine*>& nodes,
     stopped = nodes_with(nodes, units_to_start(settings).back(), false);
   if (!stopped) return stopped.error();
   if (stopped->empty()) return Steps{passive_step(start)};
+  for (Machine* node : *stopped) {
+    if (is_in_emergency(*node).value_or(false))
+      return {Errc::kBusy, cat(node->name(), " ", model::kEmergencyAdvice)};
+  }
   return Steps{
       {.description = cat("Starting the cluster on ", names_of(*stopped), "."), .run = start}};
 }

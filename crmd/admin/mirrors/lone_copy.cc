@@ -99,6 +99,19 @@ Data judge_metadata(std::string_view identifiers) {
   return has(kPrimary) || has(kCrashedPrimary) ? Data::kWasPrimary : Data::kWasStandby;
 }
 
+Data read_copy(machines::Machine& node, const std::string& mirror) {
+  // Without quorum, the cluster has not started DRBD.
+  if (!node.execute({{"modprobe", "drbd"}})) return Data::kUnreadable;
+  // The flags of another disk could let this node start alone.
+  if (!tell_about_disk(node, {"find", mirror})) return Data::kUnreadable;
+  return judge_metadata(read_generations(node, mirror).value_or(""));
+}
+
+std::string risk_sentence(const LoneCopy& copy, bool is_forced) {
+  return base::cat("The copy of the mirror ", copy.mirror, " on ", copy.node, " ",
+                   risk_text(copy, is_forced));
+}
+
 base::Result<machines::RunningCluster*> LoneCopies::cluster() {
   if (cluster_) return &*cluster_;
   auto opened = machines::RunningCluster::open(call_);
@@ -113,11 +126,7 @@ base::Result<machines::Machine*> LoneCopies::session(const std::string& node) {
 
 Data LoneCopies::read_metadata(const LoneCopy& copy) {
   const auto node = session(copy.node);
-  // Without quorum, the cluster has not started DRBD.
-  if (!node || !(*node)->execute({{"modprobe", "drbd"}})) return Data::kUnreadable;
-  // The flags of another disk could let this node start alone.
-  if (!tell_about_disk(**node, {"find", copy.mirror})) return Data::kUnreadable;
-  return judge_metadata(read_generations(**node, copy.mirror).value_or(""));
+  return node ? read_copy(**node, copy.mirror) : Data::kUnreadable;
 }
 
 void LoneCopies::survey(const std::vector<std::string>& absent) {
@@ -168,10 +177,7 @@ std::size_t LoneCopies::complete_copies() const {
 }
 
 void LoneCopies::explain(machines::Runner& runner) const {
-  for (const LoneCopy& copy : copies_) {
-    runner.say(base::cat("The copy of the mirror ", copy.mirror, " on ", copy.node, " ",
-                         risk_text(copy, call_.has(change::kForce))));
-  }
+  for (const LoneCopy& copy : copies_) runner.say(risk_sentence(copy, call_.has(change::kForce)));
 }
 
 bool LoneCopies::gets_consent(const LoneCopy& copy) const {

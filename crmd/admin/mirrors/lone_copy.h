@@ -31,6 +31,12 @@ struct LoneCopy {
 /// Judges the output of `drbdadm get-gi`.
 LoneCopy::Data judge_metadata(std::string_view identifiers);
 
+/// Loads DRBD's module, finds the node's disk, and judges its metadata.
+LoneCopy::Data read_copy(machines::Machine& node, const std::string& mirror);
+
+/// Says whether writes can be lost if the copy is started.
+std::string risk_sentence(const LoneCopy& copy, bool is_forced);
+
 /// Beside a witness, only its list proves that a copy is complete. `report` is that of the guard on
 /// the copy's node.
 LoneCopy::Data judge_with_witness(LoneCopy::Data metadata, std::string_view mirror,

@@ -1,14 +1,12 @@
 #include "crmd/tools/crm_resource/agent_action.h"
 
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "crmd/tools/crm_resource/context.h"
 #include "lib/base/strings.h"
 #include "lib/model/execution.h"
 #include "lib/ocf/answer.h"
-#include "lib/ocf/environment.h"
+#include "lib/ocf/manual_action.h"
 #include "lib/process/child.h"
 
 namespace systole::crmd::crm_resource {
@@ -20,8 +18,6 @@ using cli::ExitCode;
 using cli::Output;
 
 constexpr int kNotExecuted = 4;  // op-status "Error"
-
-using Parameters = std::vector<std::pair<std::string, std::string>>;
 
 /// What is shown of an action that was run, or could not be.
 struct Report {
@@ -44,7 +40,7 @@ std::string subject(const AgentAction& action) {
 /// Other actions do not get them: an agent that calls crm_resource would start or stop another
 /// resource with its own parameters.
 void add_callers_variables(std::vector<std::string>& environment) {
-  for (const std::string& variable : own_environment()) {
+  for (const std::string& variable : ocf::own_environment()) {
     if (!variable.starts_with("OCF_")) continue;
     const std::string assignment = variable.substr(0, variable.find('=')) + "=";
     const bool is_set = std::any_of(environment.begin(), environment.end(),
@@ -53,24 +49,10 @@ void add_callers_variables(std::vector<std::string>& environment) {
   }
 }
 
-Result<process::Command> command_for(const AgentAction& action, Parameters parameters) {
-  ocf::AgentName agent = action.agent;
-  agent.standard = ocf::resolved_standard(agent, action.roots);
-  if (agent.standard != "ocf" && agent.standard != "lsb") {
-    return {Errc::kUnsupported,
-            base::cat("Manual execution of the ", agent.standard, " standard is unsupported")};
-  }
-  Result<std::string> path = ocf::agent_path(agent, action.roots);
-  if (!path) return path.error();
-  if (agent.standard == "lsb") {
-    return process::Command{.argv = {std::move(*path), std::string(ocf::lsb_action(action.action))},
-                            .environment = ocf::plain_environment(own_environment())};
-  }
-  ocf::EnvironmentRequest request{.agent = action.agent,
-                                  .resource = action.resource.empty() ? "test" : action.resource,
-                                  .parameters = std::move(parameters)};
-  process::Command command{.argv = {std::move(*path), action.action},
-                           .environment = ocf::ocf_environment(request, own_environment())};
+Result<process::Command> command_for(const AgentAction& action, const ocf::ManualAction& call) {
+  Result<process::Command> made = ocf::manual_command(call);
+  if (!made || ocf::resolved_standard(action.agent, action.roots) == "lsb") return made;
+  process::Command command = *std::move(made);
   if (action.action == "validate-all") add_callers_variables(command.environment);
   if (action.verbose) {
     // What the agent does line by line, among what it prints.
@@ -78,24 +60,6 @@ Result<process::Command> command_for(const AgentAction& action, Parameters param
     command.environment.emplace_back("OCF_TRACE_FILE=/dev/stderr");
   }
   return command;
-}
-
-/// `parameters` as the agent gets them.
-Result<Parameters> with_secrets(const AgentAction& action) {
-  Parameters out;
-  for (const auto& [name, value] : action.parameters) {
-    if (value != ocf::kSecretPlaceholder) {
-      out.emplace_back(name, value);
-      continue;
-    }
-    Result<std::string> secret = ocf::read_secret(action.secrets_folder, action.resource, name);
-    if (secret) {
-      out.emplace_back(name, std::move(*secret));
-    } else if (action.action != "stop") {
-      return secret.error();
-    }
-  }
-  return out;
 }
 
 Report report_of(const AgentAction& action, const process::Outcome& outcome) {
@@ -163,8 +127,8 @@ void add_report(const AgentAction& action, const Report& report, cli::Element& r
 }
 
 /// Runs the agent.
-Report perform(const AgentAction& action, Parameters parameters) {
-  const Result<process::Command> command = command_for(action, std::move(parameters));
+Report perform(const AgentAction& action, const ocf::ManualAction& call) {
+  const Result<process::Command> command = command_for(action, call);
   const Result<process::Outcome> outcome = command
                                                ? process::run(*command, {.timeout = action.timeout})
                                                : Result<process::Outcome>(command.error());
@@ -190,18 +154,11 @@ Report report_without_secrets(const base::Error& error) {
 
 }  // namespace
 
-std::vector<std::string> own_environment() {
-  std::vector<std::string> variables;
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    variables.emplace_back(*variable);
-  }
-  return variables;
-}
-
 ExitCode run_agent(const AgentAction& action, Output& output) {
-  Result<Parameters> parameters = with_secrets(action);
-  const Report report = parameters ? perform(action, std::move(*parameters))
-                                   : report_without_secrets(parameters.error());
+  const Result<ocf::ManualAction> call = ocf::with_secrets(
+      {action.action, action.resource, action.agent, action.roots, action.parameters},
+      action.secrets_folder);
+  const Report report = call ? perform(action, *call) : report_without_secrets(call.error());
   if (output.is_structured()) {
     add_report(action, report, output.root());
   } else {

@@ -35,7 +35,4 @@ struct AgentAction {
 /// code.
 cli::ExitCode run_agent(const AgentAction& action, cli::Output& output);
 
-/// The environment of this process, as agents inherit it.
-std::vector<std::string> own_environment();
-
 }  // namespace systole::crmd::crm_resource

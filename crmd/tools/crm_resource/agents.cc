@@ -6,6 +6,7 @@
 #include "crmd/tools/crm_resource/options.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/agent.h"
+#include "lib/ocf/manual_action.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/ocf/service_metadata.h"
 #include "lib/xml/document.h"
@@ -157,7 +158,7 @@ ExitCode show_metadata(Context& context) {
     return fail(context.out, ExitCode::kNoSuchObject,
                 base::cat("'", spec, "' is not a valid agent specification"));
   }
-  base::Result<std::string> text = ocf::read_metadata_text(*agent, own_environment());
+  base::Result<std::string> text = ocf::read_metadata_text(*agent, ocf::own_environment());
   if (!text) {
     return fail(context.out, ExitCode::kNoSuchObject,
                 base::cat("Metadata query for ", spec, " failed: ", text.error().message));

@@ -21,7 +21,8 @@ ARGUMENTS = {
 }
 # They need a change to make, or other machines. test_verbs.py, tests/system/package and tests/system/lab have them.
 CHANGING = {"cluster", "fence", "service", "config", "files", "sync", "move", "drain", "resume", "start", "stop", "restart",
-            "cleanup", "maintenance", "undo", "set", "unset", "mirror", "alert", "backup", "restore", "drill"}
+            "cleanup", "maintenance", "undo", "set", "unset", "mirror", "alert", "backup", "restore", "drill",
+            "emergency"}
 NEED_A_NODE = {"claims", "history", "fence-test"}
 # They work while no cluster answers. The dashboard then shows the error.
 NEED_NO_CLUSTER = {"history", "dashboard", "agent", "import"}

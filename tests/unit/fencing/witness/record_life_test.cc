@@ -1,5 +1,6 @@
 // Clones of a node, and a witness that is restored or replaced.
 
+#include "fencing/witness/emergency_claim.h"
 #include "fencing/witness/hand_over.h"
 #include "tests/unit/fencing/witness/guards.h"
 
@@ -88,6 +89,46 @@ TEST_F(Guards, MakeAnOlderRecordVoid_ForANodeThatHasNotSeenTheNewer) {
   pass(60s);
   EXPECT_FALSE(b.got_yes);
   EXPECT_EQ(b.last.report.trouble, "rolled-back");
+}
+
+/// Node a serves without its guard.
+struct Emergency : Guards {
+  base::Result<void> claim(PeerRights peer) {
+    return record_claim([&](const RecordCall& wanted) { return call(wanted); }, own(), peer);
+  }
+  EmergencyClaim own() const { return {a.seen.name, {"db"}}; }
+};
+
+TEST_F(Emergency, ThePeerDoesNotGoOnAlone_AfterTheClaim) {
+  kill(a);
+  kill(b);
+  ASSERT_TRUE(claim(PeerRights::kRespected));
+  b.boot();
+  b.is_running = true;
+  write_alone(b);
+  pass(60s);
+  EXPECT_FALSE(b.got_yes);
+  EXPECT_TRUE(b.last.report.is_barred && !b.last.report.is_listed("db"));
+}
+
+TEST_F(Emergency, OnlyAPersonOverrulesAPeerThatHasWrittenAlone) {
+  kill(a);
+  write_alone(b);
+  ASSERT_TRUE(b.got_yes);
+  kill(b);
+  const RecordResult before = record;
+  EXPECT_FALSE(judge_claim(record, own()).is_listed("db"));
+  EXPECT_FALSE(claim(PeerRights::kRespected));
+  EXPECT_EQ(record.record, before.record);
+  EXPECT_TRUE(claim(PeerRights::kOverruled));
+  EXPECT_EQ(record.record.owner_of(copy_right("db")), a.seen.name);
+}
+
+TEST_F(Emergency, APromiseCountsBesideASilentWitness_AndAnOlderRecordIsNoProof) {
+  EmergencyClaim promised = own();
+  promised.promises = {.promised = {{copy_right("db"), "token"}}, .revision = record.revision + 1};
+  EXPECT_FALSE(judge_claim({.trouble = "silent"}, promised).is_listed("db"));
+  EXPECT_EQ(judge_claim(record, promised).trouble, "rolled-back");
 }
 
 /// A second witness. `limit` is the number of calls after which the command dies.

@@ -3,6 +3,7 @@ set(SYSTOLE_TEST_BUILD release)
 systole_test(crmd_admin_machines_test
   SOURCES
     cluster_commands_test.cc
+    emergency_commands_test.cc
     fake_cluster.cc
     fake_programs.cc
     fake_site.cc
@@ -16,7 +17,7 @@ systole_test(crmd_admin_machines_test
     fake_observer.cc
     sync_commands_test.cc
   DEPS crmd_admin_cli_apply crmd_admin_cli_backup crmd_admin_cli_cluster crmd_admin_cli_fence crmd_admin_cli_mirror crmd_admin_cli_service
-       crmd_admin_cli_sync crmd_simulate
+       crmd_admin_cli_emergency crmd_admin_cli_sync crmd_simulate
 )
 systole_long_test(crmd_admin_machines_all_faults crmd_admin_machines_test "*Commands.*" 900)
 

@@ -170,6 +170,7 @@ TEST_F(ClusterCommands, Unblock) {
 TEST_F(ClusterCommands, UnblockWithNames_NeedsEveryAbsentNodeWithoutQuorum) {
   given(cat(kCreate, " node3=192.0.2.13"));
   EXPECT_TRUE(run("cluster unblock --confirm node3 --yes").says("so it is not off"));
+  world().shared["waits for all"] = "yes";
   given("cluster stop node2 node3 --force");
   const World before = world();
   for (const auto& [words, error] : {std::pair{"node2", "only with --confirm"},

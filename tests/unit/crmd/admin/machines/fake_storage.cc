@@ -56,6 +56,11 @@ JobResult fake_drbdadm(const Process& process) {
     replicate(process, "mirror size", usable);
   } else if (process.has("--discard-my-data")) {
     if (!memory.contains("refuses")) memory.erase("split");
+  } else if (process.has("new-minor")) {
+    memory.try_emplace("role", "Secondary");
+  } else if (process.has("set-gi")) {
+    if (memory.contains("role")) return exited(1);
+    memory["generations"] = "1:0:0:0:1:1:0:0:0:1:0";
   } else if (process.has("get-gi")) {
     return printed(process.host.recall("generations"));
   }

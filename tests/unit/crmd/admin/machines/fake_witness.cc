@@ -17,6 +17,11 @@ witness::Settings witness_settings_in(const Host& host,
 machines::JobResult fake_guard(const Process& process) {
   World& world = process.world;
   if (process.has("report")) return printed(model::to_text(guard_report(world, process.host)));
+  if (process.has("read")) return printed(process.host.recall("claim report"));
+  if (process.has("take") || process.has("force")) {
+    world.shared["claim"] = base::join({process.argv.begin() + 1, process.argv.end()}, " ");
+    return printed();
+  }
   const witness::Settings named = witness_settings_in(process.host, process.argv.back());
   if (named.urls.empty() ||
       (!named.host.empty() && !world.hosts.at("node3").runs("systole-witness-" + named.id)))

@@ -18,6 +18,9 @@ cli::Command command();
 namespace systole::crmd::cluster_command {
 cli::Command command();
 }
+namespace systole::crmd::emergency_command {
+cli::Command command();
+}
 namespace systole::crmd::fence_command {
 cli::Command command();
 }
@@ -69,10 +72,10 @@ FaultFixture::FaultFixture() {
 }
 
 Outcome FaultFixture::run(const std::string& line, Fault fault) {
-  static const std::array commands = {apply_command::command(),   backup_command::command(),
-                                      cluster_command::command(), fence_command::command(),
-                                      mirror_command::command(),  restore_command::command(),
-                                      service_command::command(), sync_command::command()};
+  static const std::array commands = {
+      apply_command::command(),   backup_command::command(), cluster_command::command(),
+      fence_command::command(),   mirror_command::command(), restore_command::command(),
+      service_command::command(), sync_command::command(),   emergency_command::command()};
   Words words = {"systole"};
   for (const std::string_view word : base::split(line, " ")) words.emplace_back(word);
   words.emplace_back("--output-as=json");
