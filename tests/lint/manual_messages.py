@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGES = ("doc/admin/troubleshooting.md", "doc/admin/witness.md")
+PAGES = ("doc/admin/outage.md", "doc/admin/witness.md")
 SOURCE_FOLDERS = ("agents", "crmd", "fencing", "lib", "policy")
 # The variable parts of a message on the page.
 PLACEHOLDER = re.compile(r"\b(?:ACTION|DAEMON|NODE|N|REASON)\b|\.\.\.")

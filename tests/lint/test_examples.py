@@ -9,8 +9,8 @@ from tests.harness import examples
 from tests.lint import manual
 
 TASK_ROW = re.compile(r"^\| (?:Start|Set up|Operate|Recover|Migrate).*", re.M)
-# These pages explain or list things, and have no steps. manual_messages.py checks the messages of the last one.
-WITHOUT_TASK = {"concepts.md", "security.md", "checklist.md", "known-problems.md", "troubleshooting.md"}
+# These pages explain or list things, and have no steps.
+WITHOUT_TASK = {"concepts.md", "security.md", "checklist.md", "known-problems.md"}
 PROMPT = re.compile(r"^ *(?:\$ |# systole ).*", re.M)
 
 

@@ -27,7 +27,7 @@ std::vector<std::string> choice(const Plan& plan, const explain::Explanation& ex
 /// Why a summand is there: "location constraint web-likes-beta (rule office-hours)".
 std::string cause(const Plan& plan, RscId rsc, const explain::Contribution& contribution);
 
-/// "is in standby": what keeps a node from getting resources.
+/// "is drained": what keeps a node from getting resources.
 std::string state(const Plan& plan, NodeId node, explain::NodeState state);
 
 /// One change as a clause: "location constraint ban-web must go". It names the resource that must

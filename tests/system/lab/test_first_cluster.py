@@ -1,10 +1,8 @@
-"""Follows doc/admin/first-cluster.md and the README on new machines, and then the emergency steps of doc/admin/outage.md."""
+"""Follows doc/admin/first-cluster.md and the README on new machines, and then the last resort of doc/admin/outage.md."""
 
 import os
 import pathlib
-import re
 import shutil
-import textwrap
 import unittest
 
 from tests.harness import examples, recipe
@@ -19,13 +17,6 @@ TERMINAL = pathlib.Path(__file__).with_name("terminal.py")
 NAMES = {**recipe.NODE_ADDRESSES, "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100", "vec0": "eth0"}
 # The default for virtual machines, whatever systemd takes user-mode Linux for.
 TOLERANCE = " --tolerate 10s"
-
-
-def emergency_step(title: str) -> str:
-    """The block of the outage page whose first line is this comment, for the lab."""
-    text = (labs.SOURCE / "doc/admin/outage.md").read_text()
-    (script,) = re.findall(rf"^ *```sh\n *# {title}\n(.*?)^ *```$", text, re.M | re.S)
-    return examples.renamed(textwrap.dedent(script), {shown: real for real, shown in NAMES.items()})
 
 
 @unittest.skipIf(os.environ.get("LAB_STAGE"), "only the packages have systole-guard.service")
@@ -93,20 +84,26 @@ class FirstCluster(service_machines.ServiceTest):
         client = SqlClient(self.lab, ADDRESS, 0.5)
         self.addCleanup(client.stop)
         client.wait_for_commits()
+        self.assertIn("the cluster runs on this node", first.ask("systole emergency start db --yes --force 2>&1"))
         first.run("mv /etc/corosync/authkey /root && sync", timeout=SECONDS)
         first.kill()
         second.kill()
         first.start()
         labs.wait_until(lambda: first.succeeds("systemctl is-failed corosync"), SECONDS, "Corosync has failed", 2)
         self.assertFalse(first.succeeds("systemctl is-active pacemaker"))
-        for title in ("Mount", "Start"):
-            self.lab.shell(first, emergency_step(title))
-        # This takes longer than a lease, so the guard would have suspended the service by then.
+        self.type_example(first, "outage.md#emergency-start")
+        # This takes longer than a lease, so a guard would have held the service by then.
         for _ in range(4):
             client.wait_for_commits()
-        self.lab.shell(first, emergency_step("Undo"))
-        first.run("mv /root/authkey /etc/corosync && systemctl start pacemaker", timeout=SECONDS)
+        # Neither the repaired cluster nor a peer that is switched on too early starts a second copy.
+        first.run("mv /root/authkey /etc/corosync")
+        self.assertFalse(first.succeeds("systemctl start pacemaker"))
+        self.assertIn("systole emergency stop", first.ask("systole status 2>&1"))
         second.start()
+        labs.wait_until(lambda: "was allowed to go on alone" in second.ask("systole status"), 2 * SECONDS,
+                        "the witness bars the other node", 2)
+        client.wait_for_commits()
+        self.type_example(first, "outage.md#emergency-stop")
         self.wait_healthy()
         client.wait_for_commits()
         self.assertEqual(client.lost(), set())

@@ -141,7 +141,7 @@ def small_faults(site: sites.ServerSite) -> None:
     restore_health(first)
 
     site.hub.run("ip link set second2 nomaster")
-    await_example(first, "network.md#link")
+    await_example(first, "outage.md#link")
     site.hub.run("ip link set second2 master second")
     await_health(first)
 
@@ -162,7 +162,7 @@ def lose_machine(site: sites.ServerSite) -> None:
     server.power_off()
     await_example(first, "status.md#down")
     await_example(first, "outage.md#unclean")
-    first.run("systole fence confirm node2 --yes")
+    first.run("systole cluster unblock --confirm node2 --yes")
     second.root.run("rm -r /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/*")
     site.set_ipmi_power(server, True)
     boot(server)
@@ -207,7 +207,7 @@ def crash_daemon(site: sites.ServerSite) -> None:
     """This part comes last, because the status shows a crash for five minutes."""
     first = site.nodes[0]
     first.run(f"kill -KILL {engines.processes(first, '[^ ]*pacemaker-fenced')[0]}")
-    await_example(first, "overload.md#impaired")
+    await_example(first, "outage.md#impaired")
 
 
 def add_witness(site: sites.ServerSite) -> None:
