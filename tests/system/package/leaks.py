@@ -86,8 +86,7 @@ def expect_clean_account(node: machines.Machine) -> None:
     for command in ("attrd_updater --query --name api_token", "corosync-cmapctl", "ls /var/lib/pacemaker/pengine",
                     "ls /etc/pacemaker"):
         assert not node.succeeds(f"{AS_DASHBOARD} timeout 20 {command}"), f"the account may run {command}"
-    # crmsh logs each command for all users to read; see expect_working_dashboard().
-    search = f"grep -rlsaD skip --exclude=crmsh.log {MARK} /etc /run /var/lib /var/log /var/tmp /tmp /dev/shm; true"
+    search = f"grep -rlsaD skip {MARK} /etc /run /var/lib /var/log /var/tmp /tmp /dev/shm; true"
     assert "cib.xml" in node.output(search)
     scenarios.expect(node.output(f"{AS_DASHBOARD} sh -c {shlex.quote(search)}"), "", "the files with secrets")
 
@@ -105,8 +104,11 @@ def expect_working_dashboard(first: machines.Machine) -> None:
     machines.wait_until(lambda: "ha_cluster_corosync_quorate 1" in first.ask(f"{API}/metrics"), 30, "Corosync's metrics")
     assert "start_cmd" in first.output(f"{API}'{ROUTES[3]}'")
     read_log = f"setpriv --reuid systole-dashboard grep {MARK} /var/log/crmsh/crmsh.log"
+    assert not first.succeeds(read_log)
+    first.run("chmod o+rx /var/log/crmsh")
     assert first.succeeds(read_log)
     assert not first.succeeds(f"nsenter --mount --target {first.main_pid('systole-dashboard')} {read_log}")
+    first.run("chmod o-rx /var/log/crmsh")
     for route in ROUTES:
         machines.wait_until(lambda route=route: first.succeeds(f"{API}'{route}'"), 30, route)
         expect_no_secret(first.output(f"{API}'{route}'"), route)

@@ -29,7 +29,7 @@ def expect(actual, expected, what):
 def expect_folders(root):
     for name in ("blackbox", "cib", "cores", "pengine"):
         expect(root.mode(f"/var/lib/pacemaker/{name}"), "750 hacluster:haclient", name)
-    for path in ("/var/log/pacemaker", "/var/log/pacemaker/bundles"):
+    for path in ("/var/log/pacemaker", "/var/log/pacemaker/bundles", "/var/log/crmsh"):
         expect(root.mode(path), "770 hacluster:haclient", path)
 
 
@@ -108,7 +108,7 @@ def install(lab):
     expect(files_of(root), before, "the CIB after the removal")
     root.run("apt-get purge -y -q systole systole-cli-utils systole-common")
     for path in ("/var/lib/pacemaker", "/var/log/pacemaker", "/etc/default/pacemaker", "/etc/pacemaker",
-                 "/etc/logrotate.d/pacemaker", WANTED):
+                 "/etc/logrotate.d/pacemaker", "/var/log/crmsh", WANTED):
         assert not root.file(path).exists() and not root.file(path).is_symlink(), f"{path} is left after the purge"
 
 
