@@ -7,6 +7,7 @@
 #include "crmd/admin/cli/cluster/new_conf.h"
 #include "crmd/admin/cli/cluster/quorum_device.h"
 #include "crmd/admin/machines/new_node.h"
+#include "crmd/admin/machines/running_cluster.h"
 #include "crmd/admin/machines/timeouts.h"
 #include "crmd/facts/fence_agents.h"
 #include "lib/base/strings.h"
@@ -33,6 +34,27 @@ std::string choice_for_guest(std::string_view name) {
   return base::cat(name, " is a virtual machine, which a snapshot or a migration can pause, so ",
                    "the tolerance is ", kToleranceOfGuests.count(),
                    " s. To choose another, use --tolerate.");
+}
+
+/// Without stickiness, the planner stops healthy resources only to balance the nodes, for example
+/// as soon as somebody takes them out of a group. The least stickiness prevents that, and outweighs
+/// no constraint. The set has crmsh's id, so that crmsh changes it instead of adding a second one.
+machines::Step default_stickiness_step(machines::Machine& node) {
+  constexpr const char* kDefaults =
+      R"(<rsc_defaults><meta_attributes id="rsc-options">)"
+      R"(<nvpair id="rsc-options-resource-stickiness" name="resource-stickiness" value="1"/>)"
+      R"(</meta_attributes></rsc_defaults>)";
+  machines::Step step = machines::job_step(
+      "", node, {{"cibadmin", "--create", "--scope", "configuration", "--xml-text", kDefaults}});
+  // A cluster that is in use keeps its configuration.
+  step.is_done = [&node]() -> base::Result<bool> {
+    const auto cib = machines::read_own_cib(node);
+    if (!cib) return cib.error();
+    const xml::Element configuration = cib->root().first_child("configuration");
+    return configuration.first_child("rsc_defaults") ||
+           configuration.first_child("resources").first_child();
+  };
+  return step;
 }
 
 /// One run of `cluster create`.
@@ -88,6 +110,7 @@ class Creation {
       if (settings_.device)
         steps.push_back(machines::passive_step([node] { return await_quorum_device(*node); }));
     }
+    steps.push_back(default_stickiness_step(*all.front()));
     return runner_.run(steps);
   }
 

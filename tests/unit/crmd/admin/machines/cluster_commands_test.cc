@@ -35,6 +35,15 @@ TEST_F(ClusterCommands, Create) {
   expect_survives_faults(kCreate);
 }
 
+TEST_F(ClusterCommands, CreateSetsADefaultStickiness_OnlyInANewCluster) {
+  const std::string pair = R"(name="resource-stickiness" value="1")";
+  given(kCreate);
+  ASSERT_TRUE(world().cib.contains(pair)) << world().cib;
+  world().cib.replace(world().cib.find(pair), pair.size(),
+                      R"(name="resource-stickiness" value="0")");
+  expect_unchanged_by(kCreate);
+}
+
 TEST_F(ClusterCommands, CreateAvoidsRealTimePriority_ANodeHasOneProcessor) {
   host("node2").memory["one processor"] = "yes";
   given(kCreate);

@@ -108,6 +108,13 @@ JobResult fake_certutil(const Process& process) {
 
 JobResult fake_cibadmin(const Process& process) {
   if (!process.host.runs("pacemaker")) return exited(102);
+  if (process.has("--create")) {
+    const xml::Document cib = *xml::Document::parse(process.world.cib);
+    const xml::Document added = *xml::Document::parse(process.argv.back());
+    cib.root().first_child("configuration").append_copy(added.root());
+    process.world.cib = cib.compact();
+    return printed();
+  }
   if (!process.host.runs("systole-guard")) return printed(process.world.cib);
   const xml::Document cib = *xml::Document::parse(process.world.cib);
   publish_guard_reports(process.world, cib.root());
