@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/facts/contradictions.h"
 #include "crmd/facts/daemons.h"
 #include "crmd/facts/fencing_status.h"
 #include "crmd/facts/takeovers.h"
@@ -281,6 +282,7 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
   if (!is_partial) {
     view.accepted = cib::property_text(cib, model::kAcceptedProperty);
     add_readiness(*plan.status, find_takeovers(plan, view, corosync), view);
+    add_contradictions(*plan.status, view);
   }
   health::judge(view);
   return view;

@@ -142,6 +142,10 @@ PROBLEM("node-not-ready", kWarning, kSoon, {}, Finding, find_unready_node,
         "No service can fail over to the node.", "Correct that, or suppress the finding if it does no harm.")
 PROBLEM("no-failover", kWarning, kIfLasting, {}, Finding, find_impossible_failover,
         "The service stops if its node fails.", "Correct that, or suppress the finding if it is intended.")
+PROBLEM("order-cycle", kError, kIfLasting, kOfSettings, Finding, find_order_cycle,
+        "The service stays stopped after its next stop, or after the loss of its node.", "Correct the constraints.")
+PROBLEM("managed-twice", kError, kIfLasting, kOfAnyNode, Finding, find_resource_managed_twice,
+        "The service can stop without a failure, or run on two nodes at once.", "")
 PROBLEM("standby-not-ready", kWarning, kSoon, kOfAnyNode, Finding, find_unready_standby,
         kMayDiffer, "Correct that, or suppress the finding if it does no harm.")
 PROBLEM("job-problem", kWarning, kSoon, {}, Finding, find_job_problem,

@@ -1,5 +1,6 @@
 // The problems that the observers and the planner find with a failover.
 
+#include "crmd/health/contradictions.h"
 #include "crmd/health/parts.h"
 
 namespace systole::crmd::health {
@@ -42,7 +43,23 @@ Found find_impossible_failover(const View&, const Finding& finding) {
   return found;
 }
 
+Found find_order_cycle(const View&, const Finding& finding) {
+  if (finding.rule != kOrderCycleRule) return {};
+  return of_finding(finding, Finding::Kind::kOfService, " can neither start nor move: ");
+}
+
+Found find_resource_managed_twice(const View&, const Finding& finding) {
+  if (finding.rule != kManagedTwiceRule) return {};
+  Found found = of_finding(finding, Finding::Kind::kOfService, "");
+  if (found) {
+    found->text = finding.text + ", so each can stop it or start a second copy";
+    found->advice = "delete one of them, which can interrupt the other once";
+  }
+  return found;
+}
+
 Found find_unready_standby(const View&, const Finding& finding) {
+  if (finding.rule == kOrderCycleRule || finding.rule == kManagedTwiceRule) return {};
   return of_finding(finding, Finding::Kind::kOfService, " is not ready for a failover: ");
 }
 

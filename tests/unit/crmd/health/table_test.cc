@@ -169,6 +169,8 @@ std::map<std::string_view, Change> causes() {
          v.fail_counts = {{"web", "b", base::Score(1), {}, {}, true}};
        }},
       {"no-failover", finding(Finding::Kind::kNoFailover, "no-failover")},
+      {"order-cycle", finding(Finding::Kind::kOfService, "order-cycle")},
+      {"managed-twice", finding(Finding::Kind::kOfService, "managed-twice")},
       {"standby-not-ready", finding(Finding::Kind::kOfService, "rule-of-a-later-release")},
       {"job-problem", finding(Finding::Kind::kOfNode, "job-of-a-later-release")},
       {"node-not-ready", finding(Finding::Kind::kOfNode, "rule-of-a-later-release")}};

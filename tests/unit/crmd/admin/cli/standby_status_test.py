@@ -160,6 +160,77 @@ class Planner(OnFile):
         self.assertEqual(seen, {False, True})
 
 
+class Contradictions(OnFile):
+    """Mistakes that crmsh, pcs and the schema accept."""
+
+    GROUP = f'<group id="web">{dummy("address")}{dummy("server")}</group>'
+
+    def configure(self, scope, xml):
+        """Adds something to the running cluster, and lets it settle."""
+        self.shell(f"""cibadmin --create --scope {scope} --xml-text '{xml}'; crm_simulate -QS -x "$CIB_file" -O "$CIB_file" """)
+
+    def test_an_order_against_a_running_group(self):
+        """The service keeps running, but could start nowhere else."""
+        for remedy in ("repair", "accept"):
+            self.start(self.GROUP)
+            self.configure("constraints", '<rsc_order id="backwards" first="server" then="address"/>')
+            problem, = self.expect("not_ready", "order_cycle")
+            self.assertIn("error order-cycle:backwards", self.shell('systole check -x "$CIB_file"'))
+            self.shell(problem[remedy])
+            self.assertIn(" is healthy", self.shell("systole status"))
+
+    def test_a_cycle_is_named_when_the_services_are_down(self):
+        """It has two constraints, so the status cannot choose one."""
+        self.start(dummy("a") + dummy("b"), '<rsc_order id="ab" first="a" then="b"/><rsc_order id="ba" first="b" then="a"/>')
+        problems = self.expect(None, "resource_down", "resource_down", "order_cycle", "order_cycle")
+        self.assertIn("constraints ab, ba form a cycle", problems[-1]["message"])
+        self.assertIsNone(problems[-1]["repair"])
+
+    def test_agreement_with_the_planner(self):
+        """With random orders, there is a cycle if and only if something does not start."""
+        def order(chance, number):
+            names = chance.sample(["a", "b", "web", "address", "server", "all"], 3)
+            options = chance.choice(["", "", 'kind="Optional"', 'symmetrical="false"'])
+            if chance.random() < 0.3:
+                members = "".join(f'<resource_ref id="{name}"/>' for name in names)
+                return f'<rsc_order id="o{number}" {options}><resource_set id="s{number}">{members}</resource_set></rsc_order>'
+            action = chance.choice(["start", "start", "stop"])
+            return f'<rsc_order id="o{number}" first="{names[0]}" then="{names[1]}" first-action="{action}" {options}/>'
+        seen = set()
+        for seed in range(300 if os.environ.get("SYSTOLE_ALL_SEEDS") else 15):
+            chance = random.Random(seed)
+            orders = "".join(order(chance, number) for number in range(chance.randint(1, 3)))
+            self.start(f'{dummy("a")}{dummy("b")}{self.GROUP}<clone id="all">{dummy("z")}</clone>', orders)
+            kinds = {each["kind"] for each in json.loads(self.shell("systole status --output-as=json"))["problems"]}
+            seen.add("order_cycle" in kinds)
+            with self.subTest(seed=seed):
+                self.assertEqual("order_cycle" in kinds, "resource_down" in kinds, orders)
+        self.assertEqual(seen, {False, True})
+
+    def test_two_resources_for_one_unit_or_address(self):
+        """Their agents and the spelling of the unit may differ."""
+        def address(name, agent):
+            return f'<primitive id="{name}" class="ocf" {agent}>{values("instance_attributes", name, {"ip": "192.0.2.9"})}' \
+                   '</primitive>'
+        for resources in ('<primitive id="a" class="systemd" type="nginx"/>'
+                          '<primitive id="b" class="service" type="nginx.service"/>',
+                          address("a", 'provider="systole" type="ip"') + address("b", 'provider="heartbeat" type="IPaddr2"')):
+            self.start(resources)
+            problem, = self.expect("unknown", "managed_twice")
+            self.assertIn("a and b both manage", problem["message"])
+            self.shell(problem["accept"])
+            self.expect("unknown")
+
+    def test_one_unit_for_resources_that_never_meet(self):
+        """Each is probed only on its own node, or they are the instances of a clone."""
+        self.start("".join(f'<primitive id="on-{node}" class="systemd" type="nginx"/>' for node in ("n1", "n2")),
+                   "".join(f'<rsc_location id="l{node}" rsc="on-{node}" node="{node}" score="0" resource-discovery="exclusive"/>'
+                           for node in ("n1", "n2")))
+        self.expect("not_ready")
+        self.start('<clone id="all"><primitive id="a" class="systemd" type="nginx"/></clone>')
+        self.expect("ready")
+
+
 class Observers(OnFile):
     """The reports of the nodes; the service runs on the first."""
 
