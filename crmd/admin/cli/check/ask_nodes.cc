@@ -120,6 +120,10 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
   const auto refusal = conf ? machines::conf_refusal(node, conf->value_or("")) : conf;
   if (!refusal) return refusal.error();
   answers.conf_refusal = *refusal;
+  // This unit requires Corosync's, so that one need not be enabled.
+  const auto enabled = node.attempt({{"systemctl", "is-enabled", "pacemaker"}});
+  if (!enabled) return enabled.error();
+  answers.is_cluster_disabled = base::trim(enabled->out) == "disabled";
   return answers;
 }
 

@@ -186,6 +186,21 @@ Findings find_enabled_units(const Facts& facts) {
   return findings;
 }
 
+Findings find_disabled_cluster_units(const Facts& facts) {
+  Findings findings;
+  for (const auto& [node, answers] : facts.standby) {
+    if (!answers.is_cluster_disabled) continue;
+    findings.push_back(
+        {.subject = node,
+         .problem = cat("The cluster does not start when ", node, " boots."),
+         .consequence = "After a fencing, a reboot or a power cut, the node runs no service until "
+                        "somebody starts the cluster there.",
+         .fix = cat("Enable the units on ", node, ", or suppress this finding if it is intended."),
+         .commands = {"systemctl enable corosync pacemaker"}});
+  }
+  return findings;
+}
+
 Findings find_maintenance(const Facts& facts) {
   Findings findings;
   if (facts.status.options.maintenance_mode) {

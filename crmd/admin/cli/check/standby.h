@@ -42,7 +42,8 @@ struct NodeAnswers {
   std::map<std::string, machines::Depth> asked{};
   std::set<std::string> present{};
   model::ReadinessFindings differences{};
-  std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
+  std::optional<std::string> conf_refusal{};  ///< why Corosync refuses its corosync.conf
+  bool is_cluster_disabled = false;           ///< the cluster does not start there at boot
   std::map<std::string, machines::UnitReport> units{};  ///< by resource
   std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource
   std::map<std::string, std::vector<services::Autostart>> autostarts{};  ///< by resource

@@ -445,6 +445,15 @@ TEST_F(Rules, EnabledAtBoot) {
   EXPECT_EQ(found(), "") << "its start condition holds at boot too";
 }
 
+TEST_F(Rules, ClusterNotEnabled_OnOneNode) {
+  const Findings findings = with_facts([](Facts& facts) {
+    facts.standby = {{"a", {}}, {"b", {.is_cluster_disabled = true}}};
+    return run_rules(facts, {});
+  });
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(cat(findings.front().id, ":", findings.front().subject), "cluster-not-enabled:b");
+}
+
 TEST_F(Rules, Maintenance_OfClusterNodeAndResource) {
   const auto with = [this](std::string_view on, std::string_view off) {
     properties = cat("maintenance-mode=", on);
