@@ -16,6 +16,8 @@ from tests.system.package.scenarios import OURS, Lab, expect
 
 QUIETLY = "-y -q --no-install-recommends"
 SOURCES = "/etc/apt/sources.list.d/systole.sources"
+# The method copy: of Debian 13 does not name the reason.
+MISMATCH = ("Hash Sum mismatch", "Undetermined Error")
 UPDATE_OURS = f"apt-get update -q --error-on=any -oDir::Etc::SourceList={SOURCES} -oDir::Etc::SourceParts=- --no-list-cleanup"
 
 
@@ -106,14 +108,14 @@ def refuse_changes_and_upgrade(root: roots.Root, builder: Builder) -> None:
     package.write_bytes(original[package].replace(b"high-availability", b"HIGH-AVAILABILITY"))
     assert package.read_bytes() != original[package]
     adopt(package, index)
-    expect_refusal(root, UPDATE_OURS, "Hash Sum mismatch")
+    expect_refusal(root, UPDATE_OURS, *MISMATCH)
     signed = release.read_bytes()
     adopt(index, release)
     expect_refusal(root, UPDATE_OURS, "BADSIG", "Message has been manipulated")
     release.write_bytes(signed)
     index.write_bytes(original[index])
     root.run(UPDATE_OURS)
-    expect_refusal(root, f"apt-get upgrade {QUIETLY}", "Hash Sum mismatch")
+    expect_refusal(root, f"apt-get upgrade {QUIETLY}", *MISMATCH)
     with new_home() as stranger:
         assert "The key has changed" in repository.publish(builder.output, stranger, "--key=",
                                                            f"{builder.suite}={builder.packages}").stdout
