@@ -17,7 +17,7 @@ class SigningError(Exception):
 
 def gpg(home: pathlib.Path | None, *arguments: str | pathlib.Path) -> str:
     """Runs gpg on a key ring, by default the user's, and returns its output."""
-    done = subprocess.run(["gpg", "--batch", *(["--homedir", home] if home else []), *arguments],
+    done = subprocess.run(["gpg", "--batch", *(["--homedir", str(home)] if home else []), *arguments],
                           capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise SigningError(done.stderr.strip())
