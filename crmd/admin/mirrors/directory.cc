@@ -216,6 +216,9 @@ base::Result<std::vector<std::string>> find_outward_links(
 done | head -n 5)sh";
   machines::Job job{{"sh", "-c", kScript, path}, "", kWalkTimeout};
   job.argv.insert(job.argv.end(), mirrored.begin(), mirrored.end());
+  // Packages link their state folders to settings, programs and logs, which are no data.
+  job.argv.insert(job.argv.end(),
+                  {"/etc", "/run", "/usr/lib", "/usr/share", "/var/cache", "/var/log"});
   const auto found = node.run(job);
   if (!found) return found.error();
   const std::vector<std::string_view> lines = base::split(*found, "\n");

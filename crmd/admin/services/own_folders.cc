@@ -47,11 +47,12 @@ std::vector<std::string> find_own_folders(const Service& wanted, xml::Element co
   return folders;
 }
 
-bool can_be_mirrored(const Words& words, const Service& wanted, const std::string& running_on,
-                     Nodes& nodes) {
+base::Result<void> try_mirror(const Words& words, const Service& wanted,
+                              const std::string& running_on, Nodes& nodes) {
   const auto cluster = nodes.cluster();
+  if (!cluster) return cluster.error();
   auto request = mirrors::parse_mirror_words(wanted.name, words.values(kMirror));
-  if (!cluster || !request) return false;
+  if (!request) return request.error();
   const Member* mirror = wanted.first(model::AgentRole::kMirror);
   const std::string names = mirror->note("nodes");
   for (const std::string_view name : base::split(names, " ")) {
@@ -61,13 +62,13 @@ bool can_be_mirrored(const Words& words, const Service& wanted, const std::strin
   request->running_on = running_on;
   request->service_addresses = service_addresses(**cluster, wanted);
   const auto setup = mirrors::survey_mirror(**cluster, *std::move(request), false);
-  return setup && setup->outward_links.empty();
+  return setup ? base::Result<void>() : setup.error();
 }
 
 }  // namespace
 
-Words with_own_folders(Words words, const Service& present, xml::Element configuration,
-                       Nodes& nodes, Work& work) {
+base::Result<Words> with_own_folders(Words words, const Service& present,
+                                     xml::Element configuration, Nodes& nodes, Work& work) {
   if (!words.has(kMirror)) return words;
   if (present.form != Service::Form::kAbsent) {
     const std::vector<std::string> mirrored = mirrored_directories(present);
@@ -87,20 +88,19 @@ Words with_own_folders(Words words, const Service& present, xml::Element configu
   if (!cluster) return words;
   const auto source = name.empty() ? (*cluster)->own_session() : (*cluster)->session(name);
   if (!source) return words;
-  std::vector<std::string> taken;
-  for (const std::string& folder : find_own_folders(*wanted, configuration, **source)) {
-    Words more = words;
-    more.add(kMirror, folder);
-    if (!can_be_mirrored(more, *wanted, running_on, nodes)) continue;
-    words = std::move(more);
-    taken.push_back(folder);
-  }
-  if (!taken.empty()) {
-    work.announcements.push_back(base::cat(
-        "The mirror also takes ", base::join(taken, " and "), ", where ", wanted->name,
-        " keeps its state. To mirror only what you name, add --", kNoOwnFolders.name, "."));
-  }
-  return words;
+  const std::vector<std::string> folders = find_own_folders(*wanted, configuration, **source);
+  if (folders.empty()) return words;
+  Words more = words;
+  for (const std::string& folder : folders) more.add(kMirror, folder);
+  const std::string announcement =
+      base::cat("The mirror also takes ", base::join(folders, " and "), ", where ", wanted->name,
+                " keeps its state. To mirror only what you name, add --", kNoOwnFolders.name, ".");
+  // If the named directories are wrong too, the review says so in the usual way.
+  if (const auto tried = try_mirror(more, *wanted, running_on, nodes);
+      !tried && try_mirror(words, *wanted, running_on, nodes))
+    return {tried.error().code, base::cat(tried.error().message, "\n", announcement)};
+  work.announcements.push_back(announcement);
+  return more;
 }
 
 }  // namespace systole::crmd::services

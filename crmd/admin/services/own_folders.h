@@ -12,10 +12,10 @@ inline constexpr cli::CommandOption kNoOwnFolders{
     "Mirror only the named directories, and not\nthe units' folders in /var"};
 
 /// The words of `service add`, with a further --mirror for each such folder that they lack. It is
-/// announced in `work`. A folder that a new mirror cannot take is left to the review, which warns
-/// of it. If the service exists, these are the folders that its mirror has, so that the same
-/// command can be repeated.
-Words with_own_folders(Words words, const Service& present, xml::Element configuration,
-                       Nodes& nodes, Work& work);
+/// announced in `work`. A folder that a new mirror cannot take is an error, because a failover
+/// would lack its data. If the service exists, these are the folders that its mirror has, so that
+/// the same command can be repeated.
+base::Result<Words> with_own_folders(Words words, const Service& present,
+                                     xml::Element configuration, Nodes& nodes, Work& work);
 
 }  // namespace systole::crmd::services

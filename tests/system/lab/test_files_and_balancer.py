@@ -141,7 +141,7 @@ class FilesAndBalancer(FilesTest):
         self.refused("mount -t tmpfs tmpfs /usr/lib/uml/modules", "umount /usr/lib/uml/modules", "has no module drbd")
         self.refused("cp /etc/passwd /root && sed -i 's/^postgres:x:[0-9]*/postgres:x:999/' /etc/passwd", "cp /root/passwd /etc",
                      "the user postgres has the id")
-        self.exits(0, "ln -s /etc /srv/files/outward")
+        self.exits(0, "ln -s /var/lib /srv/files/outward")
         self.exits(3, ADD, "/srv/files/outward leads out of the mirror")
         self.exits(0, "rm /srv/files/outward")
         self.refused("true", "true", "needs the package with mkfs.xfs", ADD.replace("/srv/files", "/srv/files,xfs"))

@@ -67,14 +67,18 @@ base::Result<int> add_service(cli::Call& call, change::Application& application,
   services::ServiceChange work(call, application.source());
   const auto planned = plan_difference(
       application.source(), name, work,
-      [&](const services::Service& present, xml::Element configuration) {
+      [&](const services::Service& present,
+          xml::Element configuration) -> base::Result<services::Service> {
         // An earlier run may have been forced while a node could not be reached.
         for (const services::Member& member : present.members)
           work.review().examine_again(member.id);
         services::Words words = services::read_words(call);
-        if (!call.has(services::kNoOwnFolders))
-          words = services::with_own_folders(std::move(words), present, configuration,
-                                             work.review().nodes(), work.review().work());
+        if (!call.has(services::kNoOwnFolders)) {
+          auto more = services::with_own_folders(std::move(words), present, configuration,
+                                                 work.review().nodes(), work.review().work());
+          if (!more) return more.error();
+          words = *std::move(more);
+        }
         note_named_jobs(words, work);
         auto service = services::as_added(present, words);
         if (service && present.form == services::Service::Form::kAbsent &&

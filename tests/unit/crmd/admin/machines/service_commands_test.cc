@@ -104,6 +104,16 @@ TEST_F(ServiceCommands, AddMirrorsTheUnitsOwnFolder_UnlessThatIsDeclined) {
   EXPECT_EQ(given(cat(kAddMirror, kConsent)).changes, Words());
 }
 
+TEST_F(ServiceCommands, AddStops_IfTheMirrorCannotTakeTheUnitsOwnFolder) {
+  host("node1").put("/var/lib/shop", "no folder");
+  host("node1").memory["state folder"] = "/var/lib/shop";
+  const Outcome refused = run(cat(kAddMirror, kConsent));
+  EXPECT_NE(refused.code, 0);
+  EXPECT_TRUE(refused.says("/var/lib/shop on node1 is a link or a file")) << refused.err;
+  EXPECT_TRUE(refused.says("--no-own-folders"));
+  EXPECT_EQ(refused.changes, Words());
+}
+
 TEST_F(ServiceCommands, AddRefusesAKeywordOfDrbdAsTheNameOfAMirror) {
   const Outcome refused =
       run(cat("service add net --mirror /dev/sdb,/srv/data --unit nginx", kConsent));
