@@ -13,6 +13,7 @@ systole_library(crmd_admin_mirrors
     link.cc
     link_choice.cc
     lone_copy.cc
+    objections.cc
     readdress.cc
     resource_file.cc
     setup.cc

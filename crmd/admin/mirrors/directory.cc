@@ -10,8 +10,6 @@
 namespace systole::crmd::mirrors {
 namespace {
 
-constexpr std::chrono::hours kWalkTimeout{1};
-
 base::Result<void> require_no_mount(machines::Machine& node, const std::string& path) {
   const auto mounts = node.run({{"findmnt", "--noheadings", "--list", "--output", "TARGET"}});
   if (!mounts) return mounts.error();
@@ -205,24 +203,6 @@ base::Result<void> require_unchanged(machines::Machine& node, const std::string&
   return {base::Errc::kBusy,
           base::cat(changed->out.empty() ? path : base::trim(changed->out), " on ", node.name(),
                     " has changed during the copy; stop the program that writes there")};
-}
-
-base::Result<std::vector<std::string>> find_outward_links(
-    machines::Machine& node, const std::string& path, const std::vector<std::string>& mirrored) {
-  constexpr const char* kScript = R"sh(find "$0" -type l -xtype d | while IFS= read -r link; do
-  target=$(realpath -- "$link")/
-  for inside; do case $target in "$(realpath -m -- "$inside")"/*) continue 2 ;; esac; done
-  printf '%s\n' "$link"
-done | head -n 5)sh";
-  machines::Job job{{"sh", "-c", kScript, path}, "", kWalkTimeout};
-  job.argv.insert(job.argv.end(), mirrored.begin(), mirrored.end());
-  // Packages link their state folders to settings, programs and logs, which are no data.
-  job.argv.insert(job.argv.end(),
-                  {"/etc", "/run", "/usr/lib", "/usr/share", "/var/cache", "/var/log"});
-  const auto found = node.run(job);
-  if (!found) return found.error();
-  const std::vector<std::string_view> lines = base::split(*found, "\n");
-  return std::vector<std::string>(lines.begin(), lines.end());
 }
 
 base::Result<std::string> name_for_original(machines::Machine& node, const std::string& path) {

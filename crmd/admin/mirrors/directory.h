@@ -11,6 +11,7 @@
 namespace systole::crmd::mirrors {
 
 inline constexpr std::chrono::days kCopyTimeout{7};
+inline constexpr std::chrono::hours kWalkTimeout{1};
 
 struct Directory {
   bool has_data = false;
@@ -73,11 +74,6 @@ base::Result<void> require_unused(machines::Machine& node, const std::string& pa
 /// writers that require_unused() cannot see, such as those in containers.
 base::Result<void> require_unchanged(machines::Machine& node, const std::string& path,
                                      const std::string& reference);
-
-/// The links in the directory that lead to a directory outside of all that are `mirrored`.
-base::Result<std::vector<std::string>> find_outward_links(machines::Machine& node,
-                                                          const std::string& path,
-                                                          const std::vector<std::string>& mirrored);
 
 /// A name beside the directory that is free on the node.
 base::Result<std::string> name_for_original(machines::Machine& node, const std::string& path);

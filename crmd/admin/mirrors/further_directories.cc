@@ -7,6 +7,7 @@
 #include "crmd/admin/machines/retry.h"
 #include "crmd/admin/mirrors/disk.h"
 #include "crmd/admin/mirrors/drbd.h"
+#include "crmd/admin/mirrors/objections.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirrors {
@@ -94,9 +95,9 @@ base::Result<void> survey_addition(const MirrorRequest& request, DirectoryAdditi
   if (request.from.empty() && has_more_data(*other, *own))
     return unclear_source(addition.directory, *addition.serving, *own, *addition.standby, *other);
   if (!own->has_data) return {};
-  auto links = find_outward_links(*addition.serving, addition.directory, request.directories());
-  if (!links) return links.error();
-  addition.outward_links = *std::move(links);
+  auto objections = find_objections(*addition.serving, addition.directory, request.directories());
+  if (!objections) return objections.error();
+  addition.objections = *std::move(objections);
   return require_free_space(*addition.serving, addition.first, own->bytes);
 }
 

@@ -36,7 +36,7 @@ struct DirectoryAddition {
   machines::Machine* standby = nullptr;
   Directory data{};           ///< on the serving node
   bool is_on_mirror = false;  ///< an earlier service or command has left it there
-  std::vector<std::string> outward_links{};
+  std::vector<std::string> objections{};
 };
 
 /// Examines those of the request's directories that are `added`, and changes nothing. Errors: kBusy

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/admin/mirrors/drbd.h"
+#include "crmd/admin/mirrors/objections.h"
 #include "crmd/admin/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
@@ -235,9 +236,9 @@ Result<void> check_empty(MirrorSetup& setup) {
   setup.uuid = *uuid;
   const std::vector<std::string> directories = setup.request.directories();
   for (const std::string& directory : directories) {
-    const auto links = find_outward_links(*source.node, directory, directories);
-    if (!links) return links.error();
-    setup.outward_links.insert(setup.outward_links.end(), links->begin(), links->end());
+    const auto objections = find_objections(*source.node, directory, directories);
+    if (!objections) return objections.error();
+    setup.objections.append_range(*objections);
   }
   return require_same_ids(*source.node, *setup.sides[1].node, directories);
 }

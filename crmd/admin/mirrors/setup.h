@@ -38,14 +38,14 @@ struct MirrorSetup {
 
   MirrorRequest request;  ///< with its type and nodes
   Stage stage = Stage::kEmpty;
-  std::array<MirrorSide, 2> sides{};         ///< the source first
-  LinkPlan link{};                           ///< empty if it is in use
-  std::string text{};                        ///< of the resource file
-  std::string uuid{};                        ///< of the file system of an unfinished mirror
-  std::string original{};                    ///< the new name of the source's directory
-  bool is_text_new = false;                  ///< no node has the resource file
-  std::vector<std::string> outward_links{};  ///< in the source's directory
-  bool has_one_copy = false;                 ///< it is filled, but the second disk is blank
+  std::array<MirrorSide, 2> sides{};      ///< the source first
+  LinkPlan link{};                        ///< empty if it is in use
+  std::string text{};                     ///< of the resource file
+  std::string uuid{};                     ///< of the file system of an unfinished mirror
+  std::string original{};                 ///< the new name of the source's directory
+  bool is_text_new = false;               ///< no node has the resource file
+  std::vector<std::string> objections{};  ///< to the source's directories
+  bool has_one_copy = false;              ///< it is filled, but the second disk is blank
 };
 
 /// Checks the nodes, the disks and the data, and changes nothing. --force overrides none of its

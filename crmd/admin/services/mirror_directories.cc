@@ -21,7 +21,7 @@ base::Result<void> plan_additions(const Completion& completion,
   if (!additions) return additions.error();
   Work& work = completion.work;
   for (const mirrors::DirectoryAddition& each : *additions) {
-    object_to_outward_links(each.outward_links, work);
+    work.objections.insert_range(each.objections);
     std::ranges::copy(mirrors::announce_addition(each), std::back_inserter(work.announcements));
     machines::append(work.steps[Phase::kDataMove], mirrors::copying_steps(each));
     machines::append(work.steps[Phase::kAfterCommit], mirrors::clearing_steps(each));
@@ -99,13 +99,6 @@ base::Result<void> require_new_mounts(const Service& service,
                       "; first remove that, and copy its data to the directory")};
   }
   return {};
-}
-
-void object_to_outward_links(const std::vector<std::string>& links, Work& work) {
-  for (const std::string& link : links) {
-    work.objections.insert(
-        base::cat(link, " leads out of the mirror, so a failover would lack the data there"));
-  }
 }
 
 }  // namespace systole::crmd::services

@@ -33,6 +33,4 @@ base::Result<void> plan_added_directories(const Completion& completion,
 base::Result<void> require_new_mounts(const Service& service,
                                       const std::vector<std::string>& directories);
 
-void object_to_outward_links(const std::vector<std::string>& links, Work& work);
-
 }  // namespace systole::crmd::services

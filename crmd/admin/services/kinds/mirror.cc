@@ -151,7 +151,7 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
         {{"device", mirrors::device_in(setup->text)}, {"fstype", setup->request.type}});
     if (is_empty) mount.notes["filled-from"] = setup->sides[0].node->name();
   }
-  object_to_outward_links(setup->outward_links, work);
+  work.objections.insert_range(setup->objections);
   for (const mirrors::MirrorSide& side : setup->sides) {
     if (const std::string driver = mirrors::untested_driver(*side.node); !driver.empty())
       work.objections.insert(base::cat("mirrors are not tested with DRBD ", driver, ", which ",

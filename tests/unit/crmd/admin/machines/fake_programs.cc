@@ -169,6 +169,7 @@ JobResult fake_sh(const Process& process) {
   if (mentions("umount")) return run_program({process.world, process.host, {"umount"}});
   if (mentions("passwd %U")) return printed(process.host.recall("owners"));
   if (mentions("etcd --version")) return printed(process.host.recall("etcd version"));
+  if (mentions("queue_directory")) return printed(process.host.recall("in " + process.argv.at(3)));
   if (mentions("promote_secondaries")) return printed();
   // These scripts look for obstacles, and find none.
   const Words queries = {"corosync -t", "command -v", "drbdadm dump", "find ", "cksum", "dpkg"};

@@ -114,6 +114,15 @@ TEST_F(ServiceCommands, AddStops_IfTheMirrorCannotTakeTheUnitsOwnFolder) {
   EXPECT_EQ(refused.changes, Words());
 }
 
+TEST_F(ServiceCommands, AddObjectsToADirectoryThatTheStandbyNeeds) {
+  host("node1").put("/srv/data/letter", "text");
+  host("node1").memory["in /srv/data"] = "queue /srv/data/spool\nkeys ann\n";
+  const Outcome refused = run(cat(kAddMirror, kConsent));
+  EXPECT_TRUE(refused.says("sendmail needs /srv/data/spool on every node")) << refused.err;
+  EXPECT_TRUE(refused.says("the administrator ann could not log in"));
+  EXPECT_EQ(refused.changes, Words());
+}
+
 TEST_F(ServiceCommands, AddRefusesAKeywordOfDrbdAsTheNameOfAMirror) {
   const Outcome refused =
       run(cat("service add net --mirror /dev/sdb,/srv/data --unit nginx", kConsent));
