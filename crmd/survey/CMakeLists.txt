@@ -21,6 +21,6 @@ systole_library(crmd_survey
   SOURCES node/answer.cc node/contents.cc node/disk.cc node/docker.cc node/file_collector.cc node/foreign_programs.cc
           node/host_name.cc node/launchers.cc node/libvirt.cc
           node/memory_store.cc node/owners.cc node/packages.cc node/processes.cc node/queries.cc node/serving_side.cc
-          node/standby_side.cc node/survey.cc
+          node/session_folders.cc node/standby_side.cc node/survey.cc
   DEPS agents_native_mirror_control crmd_survey_request lib_mounts lib_remote
 )

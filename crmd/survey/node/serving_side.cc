@@ -9,6 +9,7 @@
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/launchers.h"
 #include "crmd/survey/node/owners.h"
+#include "crmd/survey/node/session_folders.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/model/rows.h"
@@ -392,6 +393,11 @@ Profile describe_service(Survey& survey, const Service& service, Caller caller, 
       sample_processes(survey.processes_of(owner), member.id, sample);
     for (const std::string& id : containers_of(survey, member))
       data.append_range(sample_container(survey, id, member.id, sample));
+  }
+  // Without a mirror, the administrator has not asked for state that outlasts a failover.
+  if (service.has_mirror) {
+    for (const std::string& each : find_session_folders(survey.disk(), sample.users))
+      data.push_back({LocalData::Kind::kDirectory, each});
   }
   memory.usage = std::exchange(sample.usage, {});
   std::vector<std::string> hosts = survey.cluster().nodes;

@@ -17,6 +17,7 @@
 #include "crmd/survey/node/inspection.h"
 #include "crmd/survey/node/memory_store.h"
 #include "crmd/survey/node/processes.h"
+#include "crmd/survey/node/session_folders.h"
 #include "crmd/survey/request.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -162,6 +163,18 @@ TEST_F(ObservedNode, TakesNeitherSessionsNorAChrootForData) {
     memory.usage.note(path, Access::kWrite, "m");
   describe();
   EXPECT_THAT(memory.usage.written, testing::ElementsAre(testing::Key("/var/lib/web/etc/own")));
+}
+
+TEST_F(ObservedNode, FindsTheSessionsOfAUser_ButNotThoseOnAMirror) {
+  ASSERT_EQ(mount_memory("/var"), 0);
+  for (const std::string name : {"own", "other", "own.before-mirror", "mirrored", "private"}) {
+    const std::string folder = "/var/lib/web/" + name;
+    write(folder + "/1", "ann");
+    ASSERT_EQ(chown((folder + "/1").c_str(), name == "other" ? 34 : 33, 0), 0);
+    fs::permissions(folder, fs::perms(name == "private" ? 0755 : 01733));
+  }
+  Disk disk({"/var/lib/web/mirrored"});
+  EXPECT_THAT(find_session_folders(disk, {0, 33}), testing::ElementsAre("/var/lib/web/own"));
 }
 
 TEST_F(ObservedNode, RemembersAClosedFileThatIsNamedAfterTheHost) {
