@@ -6,7 +6,7 @@ node1 has the settings and the data. node2 has only what the packages have insta
 import dataclasses
 import re
 
-from tests.harness import examples
+from tests.harness import examples, recipe
 from tests.harness import lab as labs
 from tests.harness.site import SECONDS, YES
 from tests.harness.uml.service_machines import ServiceTest
@@ -41,11 +41,12 @@ END
     </VirtualHost>' >/etc/apache2/sites-available/shop.conf
     a2ensite -q shop; a2dissite -q 000-default""",
     f"{CURL} http://$HOST/?n=$N", f"{CURL} http://$HOST/")
-MAIL = Application(
-    "dovecot postfix@-", "/home", r"""
-    useradd --create-home ann; echo ann:secret | chpasswd
+POSTFIX = r"""
     postconf -e myhostname=mail.example.test mydestination=example.test inet_interfaces=all inet_protocols=ipv4 \
-        home_mailbox=Maildir/ smtpd_peername_lookup=no default_transport=error
+        home_mailbox=Maildir/ smtpd_peername_lookup=no default_transport=error"""
+MAIL = Application(
+    "dovecot postfix@postfix-server", "/home", r"""
+    useradd --create-home ann; echo ann:secret | chpasswd
     sed -i 's/^mail_location = .*/mail_location = maildir:~\/Maildir/' /etc/dovecot/conf.d/10-mail.conf
     echo 'disable_plaintext_auth = no' >/etc/dovecot/local.conf""",
     f"echo Subject: $N | {CURL} smtp://$HOST/client --mail-from ben@example.test --mail-rcpt ann@example.test --crlf -T -",
@@ -142,12 +143,17 @@ class ExistingApplications(ApplicationTest):
     """One `service add` and the steps that it names are enough."""
 
     def check(self, application: Application, *directories: str) -> None:
-        """`directories` are those that the plan must name."""
+        """`directories` are those that the mirror must take too."""
         self.install(application)
-        command = self.add(application)
-        self.assertEqual(re.findall(r"--mirror (/[^d]\S+)", command), list(directories))
+        self.add(application)
+        mounted = self.lab.nodes[0].output("awk '/^.dev.drbd/ { print $2 }' /proc/mounts").split()
+        self.assertCountEqual(mounted, [application.directory, *directories])
         self.write_and_read(application, ADDRESS)
         self.wait_healthy()
+        if application is MAIL:
+            self.lab.nodes[1].run("echo Subject: cron | timeout 60 sendmail ann")
+            self.written += 1
+            self.write_and_read(application, ADDRESS)
         self.cut_power(self.lab.nodes[0])
         self.write_and_read(application, ADDRESS)
         self.assertEqual(self.roles(ADDRESS)[0].name, "node2")
@@ -161,7 +167,17 @@ class ExistingApplications(ApplicationTest):
         self.check(SHOP, "/var/lib/mysql")
 
     def test_postfix_with_dovecot(self) -> None:
-        """Only node1 has the account."""
+        """Only node1 has the account. The standby can send mail, and an administrator can log in to it."""
+        first = self.lab.nodes[0]
+        self.lab.shell(first, POSTFIX)
+        self.exits(3, f"systole service add app --mirror /dev/sdb,/var/spool/postfix --unit postfix@- {YES}", "sendmail needs")
+        first.run("useradd -G sudo boss && install -D /etc/hostname /home/boss/.ssh/authorized_keys")
+        self.exits(3, f"systole service add app --mirror /dev/sdb,/home --unit dovecot {YES}", "boss could not log in")
+        first.run("userdel boss && rm -r /home/boss")
+        for place, script in recipe.blocks("postfix.md", [(r"example\.org", "example.test"), (r"192\.0\.2\.100", ADDRESS)]):
+            for node in self.lab.nodes if place == "both nodes" else [first]:
+                self.lab.shell(node, script)
+        recipe.show("recipes/postfix.md#instances", first)
         self.check(MAIL, "/var/spool/postfix")
 
     def test_prometheus(self) -> None:
