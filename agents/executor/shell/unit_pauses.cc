@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "lib/base/log.h"
@@ -45,6 +46,15 @@ std::string UnitPauses::marker(const std::string& unit) const {
   return base::cat(settings_.folder, "/", unit);
 }
 
+std::string UnitPauses::link(const std::string& unit) const {
+  return base::cat(settings_.wants_folder, "/", unit);
+}
+
+void UnitPauses::unmark(const std::string& unit) const {
+  unlink(marker(unit).c_str());
+  unlink(link(unit).c_str());
+}
+
 bool UnitPauses::is_left_to_people(const std::string& unit) const {
   return !settings_.maintenance_permits.empty() &&
          access(model::permit_path(settings_.maintenance_permits, unit).c_str(), F_OK) == 0;
@@ -83,7 +93,7 @@ void UnitPauses::watch(const std::string& unit) {
 
 void UnitPauses::forget(const std::string& unit) {
   units_.erase(unit);
-  unlink(marker(unit).c_str());
+  unmark(unit);
 }
 
 void UnitPauses::begin(const std::string& name, Unit& unit) {
@@ -92,12 +102,15 @@ void UnitPauses::begin(const std::string& name, Unit& unit) {
   unit.pause = Pause();
   if (mkdir(settings_.folder.c_str(), 0755) == 0) chmod(settings_.folder.c_str(), 0755);
   process::renew_marker(marker(name));
+  if (mkdir(settings_.wants_folder.c_str(), 0755) == 0) chmod(settings_.wants_folder.c_str(), 0755);
+  // systemd reads only the name of the link. Without it, the unit stays down until dpkg has ended.
+  std::ignore = symlink(base::cat("../", name).c_str(), link(name).c_str());
   review_ = loop_.call_after(settings_.review_interval, [this] { review(); });
 }
 
 void UnitPauses::end(const std::string& name, Unit& unit) {
   unit.pause.reset();
-  unlink(marker(name).c_str());
+  unmark(name);
 }
 
 bool UnitPauses::note_state(const std::string& name, std::string_view state, bool has_job) {

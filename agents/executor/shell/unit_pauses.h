@@ -21,6 +21,9 @@ struct PauseSettings {
   /// no controller. Without the folder, a pause that nobody ends is therefore reported as a
   /// failure.
   std::string maintenance_permits{};
+  /// Has a link for each paused unit. Nothing starts this target, but systemd calls such a unit
+  /// enabled. A package starts its unit again after an upgrade only if it is enabled.
+  std::string wants_folder{"/run/systemd/system/systole-paused.target.wants"};
   /// A package manager holds a lock on one of these files while it works.
   std::vector<std::string> package_locks{"/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock",
                                          "/var/lib/rpm/.rpm.lock"};
@@ -72,6 +75,8 @@ class UnitPauses {
   };
 
   std::string marker(const std::string& unit) const;
+  std::string link(const std::string& unit) const;
+  void unmark(const std::string& unit) const;
   bool is_left_to_people(const std::string& unit) const;
   bool are_packages_changing() const;
   bool is_due(const Pause& pause) const;

@@ -80,7 +80,9 @@ def upgrade(site: rack.Rack) -> None:
     units = (database(first), "mariadb", "nginx", "docker")
     packages = f"postgresql-{first.output('ls /etc/postgresql')} mariadb-server mariadb-server-core nginx nginx-common docker.io"
     # Debian's package of Docker leaves the restart to the administrator, with or without a cluster.
-    first.run(UPGRADE.format(hook="systemctl restart docker; sleep 20", packages=packages))
+    first.run(UPGRADE.format(hook="systemctl is-active mariadb >/root/state; systemctl restart docker; sleep 20",
+                             packages=packages))
+    scenarios.expect(first.output("cat /root/state"), "active", "MariaDB before the end of apt")
     for unit in units:
         machines.wait_until(runs_new_program(first, unit), 120, f"{unit} runs its new program")
     machines.wait_until(lambda: engines.processes(first, containers.WORKER), 120, "the project runs")

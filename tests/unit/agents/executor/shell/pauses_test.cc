@@ -38,6 +38,7 @@ class PauseTest : public testing::Test {
                                           .pauses = {.folder = folder_ + "/pauses",
                                                      .maintenance_permits =
                                                          has_controller ? folder_ + "/crm" : "",
+                                                     .wants_folder = folder_ + "/wants",
                                                      .package_locks = {folder_ + "/lock"},
                                                      .grace = grace,
                                                      .longest = longest,
@@ -74,7 +75,11 @@ class PauseTest : public testing::Test {
     EXPECT_EQ(fcntl(file.get(), F_OFD_SETLK, &lock), 0);
     return file;
   }
-  bool is_marked() const { return std::filesystem::exists(folder_ + "/pauses/web.service"); }
+  bool is_marked() const {
+    const bool has_marker = std::filesystem::exists(folder_ + "/pauses/web.service");
+    EXPECT_EQ(std::filesystem::is_symlink(folder_ + "/wants/web.service"), has_marker);
+    return has_marker;
+  }
 
   daemon::EventLoop loop_;
   FakeSystemd systemd_;
