@@ -1,6 +1,7 @@
 #include "crmd/observer/node_condition.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
@@ -35,12 +36,10 @@ void add_pause(cib::Values& attributes, NodeCondition& condition) {
 }
 
 /// An address or a mount takes its settings from the CIB, so its failure accuses no changed file.
-bool may_fail_by_a_file(const std::vector<Service>& services, std::string_view id) {
-  return std::ranges::any_of(services, [&](const Service& service) {
-    const auto member = std::ranges::find(service.members, id, &Member::id);
-    return member != service.members.end() && member->kind != Member::Kind::kAddress &&
-           member->kind != Member::Kind::kMount;
-  });
+bool may_fail_by_a_file(const Service& service, std::string_view id) {
+  const auto member = std::ranges::find(service.members, id, &Member::id);
+  return member != service.members.end() && member->kind != Member::Kind::kAddress &&
+         member->kind != Member::Kind::kMount;
 }
 
 }  // namespace
@@ -72,10 +71,17 @@ void add_present_condition(xml::Element node_state, const std::vector<Service>& 
   cib::Values attributes =
       values_of(node_state, node_state.first_child("transient_attributes"), "instance_attributes");
   add_pause(attributes, condition);
+  for (const Service& service : services) {
+    const auto is_active = [&](const Member& each) { return active.contains(each.id); };
+    if (std::ranges::all_of(service.members, is_active))
+      condition.whole_services.insert(service.name);
+  }
   for (const auto& [name, value] : attributes) {
     if (!name.starts_with(kPrefix) || name.ends_with(model::kStreakSuffix)) continue;
     const std::string id(name.substr(kPrefix.size(), name.find('#') - kPrefix.size()));
-    if (!may_fail_by_a_file(services, id)) continue;
+    const auto service = std::ranges::find_if(services, std::bind_back(may_fail_by_a_file, id));
+    if (service == services.end()) continue;
+    condition.failed_services.insert(service->name);
     condition.failures.insert(base::cat(name, " ", value));
     const std::int64_t time = base::parse_integer<std::int64_t>(value).value_or(0);
     if (!active.contains(id) || time > now - kRecoveredSeconds) condition.is_failing = true;

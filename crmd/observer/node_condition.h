@@ -19,6 +19,8 @@ struct NodeCondition {
   bool is_failing = false;
   /// A text for the last failure of each member of a service. A new failure gives a new text.
   std::set<std::string> failures{};
+  std::set<std::string> failed_services{};  ///< those of `failures`
+  std::set<std::string> whole_services{};   ///< all their members run on the node
 };
 
 /// The part that the configuration holds. Rules are not evaluated.

@@ -36,6 +36,7 @@ constexpr seconds kClusterAge{2};
 constexpr seconds kWaitingInterval{3};
 /// inotify misses writes through a mapping, or through a link in another folder.
 constexpr std::chrono::hours kScanInterval{1};
+constexpr seconds kTimeToRecover{120};
 constexpr std::size_t kMostNamedFolders = 200;
 
 Now read_clocks() {
@@ -49,18 +50,23 @@ std::uint64_t random_id() {
 }
 
 /// The units that go on with their old settings, because they have refused the new ones.
-std::set<std::string> find_failed_reloads(const std::vector<Service>& services, Queries& queries) {
+void add_failed_reloads(const std::vector<Service>& services, Queries& queries,
+                        NodeCondition& condition) {
   Queries::Query query{{"systemctl", "show", "--property=Id,ReloadResult", "--"}, {}};
   const std::size_t options = query.argv.size();
   for (const Service& each : services) query.argv.append_range(each.names_of(Member::Kind::kUnit));
   const std::string shown = query.argv.size() > options ? queries.ask(query).value_or("") : "";
-  std::set<std::string> failed;
   for (const auto text : std::views::split(shown, std::string_view("\n\n"))) {
     const Unit unit{std::string_view(text)};
     const std::string result = unit.value("ReloadResult");
-    if (!result.empty() && result != "success") failed.insert("reload " + unit.id());
+    if (result.empty() || result == "success") continue;
+    condition.failures.insert("reload " + unit.id());
+    condition.is_failing = true;
+    for (const Service& each : services) {
+      if (std::ranges::contains(each.members, unit.id(), &Member::name))
+        condition.failed_services.insert(each.name);
+    }
   }
-  return failed;
 }
 
 void tell_history(const std::string& sentence) {
@@ -168,7 +174,30 @@ Scope Follower::wanted_scope() {
   for (const std::string& mount : disk.foreign_mounts()) {
     if (scope.covers(mount)) scope.closed.insert(mount);
   }
+  // The cluster starts these units, so it does not matter on which nodes somebody has enabled them.
+  for (const Service& service : context_.view.services()) {
+    for (const std::string& unit : service.names_of(Member::Kind::kUnit))
+      scope.closed.insert("/etc/systemd/system/multi-user.target.wants/" + unit);
+  }
   return scope;
+}
+
+void Follower::watch_failures(const NodeCondition& condition) {
+  const Now now = read_clocks();
+  if (!std::ranges::includes(std::exchange(failures_seen_, condition.failures),
+                             condition.failures)) {
+    // The change that has caused the failure may not have been noticed yet.
+    read_events();
+    has_new_failure_ = true;
+    failed_services_.insert_range(condition.failed_services);
+    last_trouble_ = now.boot;
+  }
+  if (failed_services_.empty()) return;
+  // A cleanup erases the failures before the service has shown that it works.
+  if (!std::ranges::includes(condition.whole_services, failed_services_)) last_trouble_ = now.boot;
+  if (condition.is_failing || now.boot < last_trouble_ + kTimeToRecover) return;
+  failed_services_.clear();
+  replica_->recorder().note_recovery(now);
 }
 
 void Follower::read_cluster() {
@@ -178,15 +207,8 @@ void Follower::read_cluster() {
   const bool is_known = view.update().ok();
   if (view.node().key != key_) failure_ = {base::Errc::kReset, "Corosync has a new key"};
   NodeCondition condition = view.condition();
-  const std::set<std::string> reloads = find_failed_reloads(view.services(), context_.queries);
-  condition.failures.insert_range(reloads);
-  condition.is_failing = condition.is_failing || !reloads.empty();
-  if (!std::ranges::includes(std::exchange(failures_seen_, condition.failures),
-                             condition.failures)) {
-    // The change that has caused the failure may not have been noticed yet.
-    read_events();
-    has_new_failure_ = true;
-  }
+  add_failed_reloads(view.services(), context_.queries, condition);
+  watch_failures(condition);
   context_.packages.refresh();
   NodeFacts facts{.is_on = condition.follows,
                   .pause = is_known ? condition.pause : "has no answer from its controller",

@@ -53,6 +53,7 @@ class Follower {
   void watch_events();
   void read_events();
   void read_cluster();
+  void watch_failures(const NodeCondition& condition);
   Scope wanted_scope();
   void align_if_ordered();
   void end_run();
@@ -67,8 +68,10 @@ class Follower {
   std::unique_ptr<Channel> channel_;
   std::optional<base::Error> failure_;
   Scope scope_;
-  std::set<std::string> folders_;        ///< that the services have named on this node
-  std::set<std::string> failures_seen_;  ///< of the services; see NodeCondition
+  std::set<std::string> folders_;          ///< that the services have named on this node
+  std::set<std::string> failures_seen_;    ///< of the services; see NodeCondition
+  std::set<std::string> failed_services_;  ///< since the last recovery
+  std::chrono::milliseconds last_trouble_{};
   bool has_new_failure_ = false;  ///< the recorder learns it when it has looked at all changes
   bool has_order_ = false;        ///< to align the other nodes
   std::chrono::milliseconds cluster_read_{};

@@ -90,6 +90,16 @@ def mistakes_stay(site: rack.Rack) -> None:
     second.run("grep strict /etc/nftables.conf && systemctl is-active nftables")
 
 
+def recovery_releases_the_change(site: rack.Rack) -> None:
+    """A file that was written just before a crash follows when the service works again."""
+    first, second = site.nodes
+    first.run("echo orders >/srv/dump; sleep 2; pkill -9 nginx")
+    site.wait(lambda: "/srv/dump" in repairs(site), "the status reports the change", 150)
+    site.wait(lambda: second.succeeds("test -s /srv/dump"), "the file has followed", 300)
+    first.run("systole cleanup --yes")
+    await_alike(site)
+
+
 def failure_keeps_the_change(site: rack.Rack) -> None:
     """A typing error that fails a reload or a restart stays on its node, so the other one can serve."""
     first, second = site.nodes
@@ -112,7 +122,7 @@ def follow_changes(lab: scenarios.Lab) -> None:
         first.run(f"{CREATE} --tolerate 20s && {FENCE}")
         expect_exit(first, ADD_WEB, 0, "changes follow between the nodes")
         await_alike(site)
-        for part in (changes_follow, mistakes_stay, failure_keeps_the_change):
+        for part in (changes_follow, mistakes_stay, recovery_releases_the_change, failure_keeps_the_change):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
 

@@ -178,6 +178,17 @@ void Recorder::note_failure() {
   batch_.flags |= kSuspect;
 }
 
+void Recorder::note_recovery(Now now) {
+  for (const std::string& key : std::exchange(suspects_, {})) {
+    const Ledger::Row row = context_.ledger.find(key);
+    Entry entry = row.own;
+    if (!entry.version.has(kSuspect) || context_.tree.stamp(key) != entry.stamp) continue;
+    entry.version.flags &= ~kSuspect;
+    entry.version = successor(row, entry.version, now);
+    put(key, entry);
+  }
+}
+
 std::optional<std::chrono::milliseconds> Recorder::due() const {
   if (is_looking() || !changed_.empty() || is_recording()) return std::chrono::milliseconds();
   std::optional<std::chrono::milliseconds> first;
@@ -265,6 +276,7 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
   }
   batch_.has_written = batch_.has_written || version.state.exists();
   version.flags |= batch_.flags;
+  if (version.has(kSuspect)) suspects_.insert(key);
   version = successor(row, std::move(version), now);
   if (batch_.restless.contains(key)) version.unrest += 2;
   put(key, seen);

@@ -44,6 +44,9 @@ class Recorder {
   void notice(const std::string& key, bool is_deep);
   /// A service has failed. The changes that wait may be the cause.
   void note_failure();
+  /// The failed services work again on this node, so the changes that note_failure() has accused
+  /// since this recorder began were not the cause.
+  void note_recovery(Now now);
   /// Whether the node runs a service.
   void set_serving(bool serves) { serves_ = serves; }
 
@@ -116,6 +119,7 @@ class Recorder {
   std::vector<std::string> found_;
   std::map<std::string, Area> areas_;
   Batch batch_;
+  std::set<std::string> suspects_;
   std::vector<std::string> changed_;
 };
 

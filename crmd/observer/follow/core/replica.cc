@@ -81,10 +81,14 @@ Verdict Replica::verdict_on(const std::string& key, Ledger::Row& row) {
     const Version& theirs = row.peers[name];
     const bool is_equal = theirs.state == row.own.version.state;
     if (!is_equal && !recorder_.covers(key)) continue;
-    const Verdict verdict =
+    Verdict verdict =
         is_equal ? Verdict()
                  : judge({facts_, row.own.version}, {peer.status.facts, theirs},
                          is_behaviour(context_.lists, key, row.own.version, theirs), wall_);
+    // A new file outside of the settings, such as a backup, harms nothing and has no other copy.
+    const Version& at_target = verdict.target == name ? theirs : row.own.version;
+    if (verdict.reason == Reason::kSuspect && !at_target.state.exists() && !lies_in(key, "/etc"))
+      verdict.advises_source = true;
     if (verdict.reason <= Reason::kAlike) recorder_.adopt(key, row, theirs);
     // A version that follows to this node may end its differences with all others.
     const auto weight = [&](const Verdict& each) {

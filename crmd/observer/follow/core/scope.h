@@ -28,7 +28,7 @@ struct Scope {
   std::set<std::string> roots{};
   /// Further folders, which a service has named on any node. They are never forgotten.
   std::set<std::string> named{};
-  std::set<std::string> closed{};  ///< mount points that are not entered
+  std::set<std::string> closed{};  ///< mount points, and other paths that are left out
   std::string accepted{};          ///< the value of model::kAcceptedProperty
 
   /// The folders above a root count too, because they must exist and may protect it.

@@ -123,6 +123,9 @@ TEST(NodeCondition, IsFailingUntilTheServiceHasRunForAWhile) {
   EXPECT_TRUE(at(5000, {}).is_failing);
   EXPECT_FALSE(at(5000, {"web"}).is_failing);
   EXPECT_EQ(at(5000, {}).pause, "is drained");
+  EXPECT_THAT(at(5000, {}).failed_services, ElementsAre("site"));
+  EXPECT_THAT(at(5000, {}).whole_services, testing::IsEmpty());
+  EXPECT_THAT(at(5000, {"web"}).whole_services, ElementsAre("site"));
   NodeCondition of_address;
   add_present_condition(state->root(), {{"site", {{"web", Member::Kind::kAddress}}}}, {}, 1010,
                         of_address);

@@ -274,6 +274,20 @@ TEST_F(Following, ChangeBeforeAFailure_NeverFollows_EvenAfterAFencing) {
   expect_held(kConf, Reason::kSuspect, "node2");
 }
 
+TEST_F(Following, BackupDuringAFailure_IsNeverAdvisedAway_AndFollowsAfterTheRecovery) {
+  start();
+  one.write("/opt/dump", "all orders");
+  one.write("/etc/new.conf", "harmless");
+  world.run(5s);
+  one.replica->recorder().note_failure();
+  expect_held("/opt/dump", Reason::kSuspect, "node1");
+  expect_held("/etc/new.conf", Reason::kSuspect, "node2");
+  one.replica->recorder().note_recovery(world.now);
+  world.run(10s);
+  EXPECT_THAT(two.installed, ElementsAre("/etc/new.conf", "/opt/dump"));
+  EXPECT_THAT(world.violations, IsEmpty());
+}
+
 TEST_F(Following, FileOfAPackage_WaitsForTheSameVersion) {
   on_both("/etc/shipped", "1", {.flags = Version::kDefault, .package = "app"});
   one.facts.packages = two.facts.packages = {{"app", "1"}};
