@@ -187,8 +187,10 @@ std::int64_t Store::allowance() const {
 }
 
 void Store::note(const Installation& done, const std::string& run) {
-  ledger_.add_replacement(
-      {run, done.key, done.present.version, done.source, !done.version.state.exists()});
+  Version old = done.present.version;
+  // A restore replaces a state that it has only looked at, and a stored version needs an id.
+  if (old.id == 0 && old.state.exists()) old.id = 1;
+  ledger_.add_replacement({run, done.key, old, done.source, !done.version.state.exists()});
   if (run_.first_key.empty() || run_.first_key == folder_of(done.key)) run_.first_key = done.key;
   run_.sources.insert(done.source);
   for (const Derivation& each : kDerivations) {

@@ -67,7 +67,7 @@ base::Result<int> run_files(cli::Call& call) {
     return {base::Errc::kPermission, "only root may see and replace the nodes' files; use sudo"};
   auto cluster = machines::RunningCluster::open(call);
   if (!cluster) return cluster.error();
-  Followers followers(*cluster);
+  Followers followers(call, *cluster);
   if (action == "list") return list_differences(call, followers);
   if (action == "keep") return keep_versions(call, followers, keys);
   // The observer's name for everything is the empty one.

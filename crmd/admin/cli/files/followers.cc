@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <thread>
+#include <utility>
 
 #include "crmd/survey/request.h"
 #include "lib/base/strings.h"
@@ -25,7 +26,8 @@ base::Result<Rows> Followers::ask(const std::string& node, const Words& words) {
   if (!machine) return machine.error();
   std::string request(model::kFilesHeading);
   for (const std::string& word : words) model::append_row({"word", word}, request);
-  const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(5);
+  const auto began = std::chrono::steady_clock::now();
+  bool has_told = false;
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
     const auto text =
         (*machine)->run({{observer::program_path(), "files"}, request, std::chrono::minutes(11)});
@@ -36,8 +38,11 @@ base::Result<Rows> Followers::ask(const std::string& node, const Words& words) {
     if (rows.empty() || rows.front()[0] != "error") return rows;
     const base::Errc code =
         base::errc_from_legacy(base::parse_integer<int>(rows.front()[1]).value_or(0));
-    if (code != base::Errc::kBusy || std::chrono::steady_clock::now() > end)
-      return {code, base::cat((*machine)->name(), ": ", rows.front()[2])};
+    const std::string message = base::cat((*machine)->name(), ": ", rows.front()[2]);
+    const auto waited = std::chrono::steady_clock::now() - began;
+    if (code != base::Errc::kBusy || waited > std::chrono::minutes(5)) return {code, message};
+    if (waited > std::chrono::seconds(5) && !std::exchange(has_told, true))
+      call_.warn("waiting for " + message.substr(0, message.find("; try again")));
   }
 }
 

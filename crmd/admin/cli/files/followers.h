@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "crmd/admin/machines/running_cluster.h"
+#include "lib/cli/command.h"
 #include "lib/model/rows.h"
 
 namespace systole::crmd::files_command {
@@ -15,7 +16,7 @@ using Words = std::vector<std::string>;
 /// requests.
 class Followers {
  public:
-  explicit Followers(machines::RunningCluster& cluster) : cluster_(cluster) {}
+  Followers(cli::Call& call, machines::RunningCluster& cluster) : call_(call), cluster_(cluster) {}
 
   /// Waits while the observer is busy. An empty name stands for this node.
   base::Result<Rows> ask(const std::string& node, const Words& words);
@@ -32,6 +33,7 @@ class Followers {
   base::Result<machines::Machine*> session(const std::string& node);
 
  private:
+  cli::Call& call_;
   machines::RunningCluster& cluster_;
 };
 

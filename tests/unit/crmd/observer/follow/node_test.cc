@@ -159,7 +159,7 @@ class RealFiles : public testing::Test {
     const std::string source = top + "/from" + name;
     Installation planned{top + "/to" + name, look(source).version, "node1",
                          look(top + "/to" + name)};
-    planned.version.id = planned.present.version.id = 1;
+    planned.version.id = 1;
     EXPECT_TRUE(tree->stage(0, 0, tree->read(source, 0, 1 << 20).value_or("")));
     return planned;
   }
@@ -191,6 +191,8 @@ TEST_F(RealFiles, ReplacedVersionIsKept_AndTheCopyHasTheSameState) {
   EXPECT_EQ(look(top + "/to/a").version.state.attributes.contains("4242"), has_list);
   const std::vector<Replacement> kept = ledger->replacements(top + "/to", "", 10);
   ASSERT_EQ(kept.size(), 1U);
+  // Otherwise `files restore` would take the change for a creation, and delete the file.
+  EXPECT_TRUE(kept[0].old.state.exists());
   EXPECT_EQ(text_of(base::cat("/state/replaced/", kept[0].run, top, "/to/a")), "old");
 }
 
