@@ -34,14 +34,15 @@ inline constexpr std::string_view kDataOutside = "data-outside";           ///< 
 inline constexpr std::string_view kNotListening = "not-listening";         ///< of an address
 inline constexpr std::string_view kDiskNotWritable = "disk-not-writable";  ///< of a path
 inline constexpr std::string_view kForeignProcess = "foreign-process";     ///< of a unit or program
+inline constexpr std::string_view kReloadFailed = "reload-failed";         ///< of a unit
 inline constexpr std::string_view kJobUnassigned = "job-unassigned";       ///< of a job
 inline constexpr std::string_view kJobFailed = "job-failed";               ///< of a job
 
 inline constexpr std::array kAll = {
-    kAgentMissing,    kFileDiffers,    kPackageDiffers, kAccountDiffers,
-    kHostDiffers,     kPortTaken,      kAddressMissing, kImageDiffers,
-    kNetworkMissing,  kGuestDiffers,   kDataOutside,    kNotListening,
-    kDiskNotWritable, kForeignProcess, kJobUnassigned,  kJobFailed};
+    kAgentMissing,  kFileDiffers,    kPackageDiffers,  kAccountDiffers, kHostDiffers,
+    kPortTaken,     kAddressMissing, kImageDiffers,    kNetworkMissing, kGuestDiffers,
+    kDataOutside,   kNotListening,   kDiskNotWritable, kForeignProcess, kReloadFailed,
+    kJobUnassigned, kJobFailed};
 }  // namespace readiness_rule
 
 /// One reason why a service would not survive a failover. The rule and the subject identify it.

@@ -33,6 +33,10 @@ class Unit {
   std::string id() const { return value("Id"); }
   bool is_active() const;
   bool is_enabled() const { return value("UnitFileState") == "enabled"; }
+  /// It goes on with its old settings, because it has refused the new ones.
+  bool has_failed_reload() const {
+    return !value("ReloadResult").empty() && value("ReloadResult") != "success";
+  }
   /// A service that only runs /bin/true.
   bool runs_nothing() const;
   bool has_unlimited(std::string_view operation) const;

@@ -47,6 +47,7 @@ class Profiler {
     describe_accounts();
     const std::vector<Listener> listeners = describe_listeners();
     profile_.findings = judge_serving_node(service_, profile_, description_.local_data, listeners);
+    if (!service_.is_new) add_failed_reloads();
     if (!service_.is_cloned)
       profile_.findings.append_range(judge_foreign_processes(
           service_, profile_.node, find_foreign_processes(survey_, service_)));
@@ -92,6 +93,21 @@ class Profiler {
         break;
       default:
         break;
+    }
+  }
+
+  /// The refused settings may have followed to the other nodes already.
+  void add_failed_reloads() {
+    for (const std::string& name : service_.names_of(Member::Kind::kUnit)) {
+      if (!survey_.unit(name).has_failed_reload()) continue;
+      const std::string quoted = base::shell_quote(name);
+      profile_.findings.push_back(
+          {std::string(model::readiness_rule::kReloadFailed), name,
+           base::cat(name,
+                     " has failed its last reload, so it may not start on any node. See "
+                     "`journalctl -u ",
+                     quoted, "` and `systole files history`, and correct its settings first"),
+           "systemctl reload " + quoted, profile_.node});
     }
   }
 

@@ -17,7 +17,8 @@ constexpr const char* kShownProperties =
     "ExecStartPre,"
     "ExecStartPost,ExecStop,WorkingDirectory,User,StateDirectory,LogsDirectory,Triggers,Wants,"
     "Requires,BindsTo,"
-    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory,MainPID,CanReload,Type,Transient,TriggeredBy";
+    "ConsistsOf,BoundBy,ReadWritePaths,CacheDirectory,MainPID,CanReload,Type,Transient,TriggeredBy,"
+    "ReloadResult";
 
 std::string short_host_name() {
   utsname names{};

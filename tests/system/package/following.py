@@ -106,6 +106,7 @@ def failure_keeps_the_change(site: rack.Rack) -> None:
     first.run("echo 'typing error' >/etc/nginx/conf.d/new.conf; ! systemctl reload nginx")
     site.wait(lambda: "/etc/nginx/conf.d/new.conf" in repairs(site), "the status reports the change", 150)
     second.run("nginx -t")
+    site.wait(lambda: "nginx.service has failed its last reload" in first.ask("systole status"), "the status reports the reload")
     first.run("rm /etc/nginx/conf.d/new.conf && systemctl reload nginx")
     await_alike(site)
     first.run("echo 'typing error' >>/etc/nginx/nginx.conf; sleep 2; pkill -9 nginx")
