@@ -2,6 +2,7 @@
 
 #include <sys/random.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -43,13 +44,18 @@ Now read_clocks() {
   return {process::time_since_boot(), std::time(nullptr)};
 }
 
+std::string own_processor() {
+  utsname names{};
+  uname(&names);
+  return names.machine;
+}
+
 std::uint64_t random_id() {
   std::uint64_t id = 0;
   while (id == 0) CHECK(getrandom(&id, sizeof id, 0) == sizeof id);
   return id;
 }
 
-/// The units that go on with their old settings, because they have refused the new ones.
 void add_failed_reloads(const std::vector<Service>& services, Queries& queries,
                         NodeCondition& condition) {
   Queries::Query query{{"systemctl", "show", "--property=Id,ReloadResult", "--"}, {}};
@@ -58,8 +64,7 @@ void add_failed_reloads(const std::vector<Service>& services, Queries& queries,
   const std::string shown = query.argv.size() > options ? queries.ask(query).value_or("") : "";
   for (const auto text : std::views::split(shown, std::string_view("\n\n"))) {
     const Unit unit{std::string_view(text)};
-    const std::string result = unit.value("ReloadResult");
-    if (result.empty() || result == "success") continue;
+    if (!unit.has_failed_reload()) continue;
     condition.failures.insert("reload " + unit.id());
     condition.is_failing = true;
     for (const Service& each : services) {
@@ -215,7 +220,8 @@ void Follower::read_cluster() {
                   .is_failing = condition.is_failing,
                   .serves = std::ranges::any_of(view.services(),
                                                 std::bind_front(&ClusterView::runs_here, &view)),
-                  .packages = context_.packages.versions()};
+                  .packages = context_.packages.versions(),
+                  .processor = own_processor()};
   if (facts.pause.empty() &&
       std::abs(std::time(nullptr) - context_.packages.last_change()) < kQuietTime.count())
     facts.pause = "is installing packages";

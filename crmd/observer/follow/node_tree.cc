@@ -264,6 +264,8 @@ std::optional<Entry> NodeTree::look_at_path(const std::string& key) {
     version.size = status.st_size;
     version.modified = status.st_mtime;
   }
+  if (state.kind == State::Kind::kFile && content.starts_with("\177ELF"))
+    version.flags |= kMachineCode;
   const bool is_whole = state.kind == State::Kind::kFile && std::ssize(content) == status.st_size;
   if (is_whole && !content.contains('\0')) describe_text(key, content, version);
   if (state.kind != State::Kind::kFolder && is_job_file(key) &&

@@ -29,10 +29,11 @@ std::string status_message(const Status& status, const std::optional<Status>& be
   const NodeFacts& facts = status.facts;
   const bool has_packages = !before || before->facts.packages != facts.packages;
   std::string text;
-  model::append_row({"status-1", facts.name, mark(!before), mark(has_packages), mark(facts.is_on),
-                     facts.pause, mark(facts.is_failing), mark(facts.serves), cat(status.last),
-                     mark(status.is_scanning), mark(status.is_recording), cat(status.waiting)},
-                    text);
+  model::append_row(
+      {"status-1", facts.name, mark(!before), mark(has_packages), mark(facts.is_on), facts.pause,
+       mark(facts.is_failing), mark(facts.serves), cat(status.last), mark(status.is_scanning),
+       mark(status.is_recording), cat(status.waiting), facts.processor},
+      text);
   append_scope(status.scope, text);
   for (const std::string& key : status.first_waiting) model::append_row({"waiting", key}, text);
   if (!has_packages) return text;
@@ -110,6 +111,7 @@ void Peers::read_status(const std::string& member, std::string_view message, New
                 !row[9].empty(),
                 !row[10].empty(),
                 count_in(row[11])};
+  status.facts.processor = row[12];
   if (row[3].empty()) status.facts.packages = known.facts.packages;
   for (const std::string_view each : rows) {
     const model::Row item(each);

@@ -119,6 +119,9 @@ Verdict judge_in_order(Side source, Side target, bool is_change, bool is_behavio
   };
   if (is_change && one.has(kForced)) return with(Reason::kFollows);
   if (one.has(kData) || other.has(kData)) return with(Reason::kData);
+  if ((one.has(kMachineCode) || other.has(kMachineCode)) &&
+      source.node.processor != target.node.processor)
+    return with(Reason::kNotApplicable, "the nodes have different processors");
   if (are_alike(one, other) && (!is_change || names_own_node(source, target)))
     return with(Reason::kAlike);
   if (one.has(kJob) || (!is_change && other.has(kJob))) return with(Reason::kJob);

@@ -18,6 +18,7 @@ struct NodeFacts {
   bool is_failing = false;  ///< a service has failed there, and has not recovered
   bool serves = false;
   std::map<std::string, std::string> packages{};  ///< their versions
+  std::string processor{};                        ///< as `uname -m` prints it
 
   bool operator==(const NodeFacts&) const = default;
 };

@@ -288,6 +288,21 @@ TEST_F(Following, BackupDuringAFailure_IsNeverAdvisedAway_AndFollowsAfterTheReco
   EXPECT_THAT(world.violations, IsEmpty());
 }
 
+TEST_F(Following, CompiledProgram_FollowsOnlyToTheSameProcessor) {
+  on_both("/opt/tool", "for arm", {.flags = Version::kMachineCode});
+  two.facts.processor = "aarch64";
+  start();
+  one.write("/opt/tool", "for x86", {.flags = Version::kMachineCode});
+  one.write("/opt/script", "for all");
+  world.run(2min);
+  one.keep({"/"});
+  world.run(2min);
+  EXPECT_THAT(two.installed, ElementsAre("/opt/script"));
+  one.change([](NodeFacts& facts) { facts.processor = "aarch64"; });
+  world.run(1s);
+  EXPECT_EQ(two.content("/opt/tool"), "for x86");
+}
+
 TEST_F(Following, FileOfAPackage_WaitsForTheSameVersion) {
   on_both("/etc/shipped", "1", {.flags = Version::kDefault, .package = "app"});
   one.facts.packages = two.facts.packages = {{"app", "1"}};
