@@ -29,6 +29,19 @@ bool is_behaviour(const MachineFiles& lists, const std::string& key, const Versi
           (one.state.kind == State::Kind::kLink || other.state.kind == State::Kind::kLink));
 }
 
+bool starts_cluster_at_boot(const std::string& key) {
+  return lies_in(key, "/etc/systemd") &&
+         (key.ends_with(".wants/corosync.service") || key.ends_with(".wants/pacemaker.service"));
+}
+
+/// For some keys, it is always safer to have them.
+void correct_advice(const std::string& key, const Version& at_target, Verdict& verdict) {
+  // A new file outside of the settings, such as a backup, harms nothing and has no other copy.
+  if (verdict.reason == Reason::kSuspect && !at_target.state.exists() && !lies_in(key, "/etc"))
+    verdict.advises_source = true;
+  if (starts_cluster_at_boot(key)) verdict.advises_source = !at_target.state.exists();
+}
+
 }  // namespace
 
 Replica::Replica(const Recorder::Context& context)
@@ -85,10 +98,7 @@ Verdict Replica::verdict_on(const std::string& key, Ledger::Row& row) {
         is_equal ? Verdict()
                  : judge({facts_, row.own.version}, {peer.status.facts, theirs},
                          is_behaviour(context_.lists, key, row.own.version, theirs), wall_);
-    // A new file outside of the settings, such as a backup, harms nothing and has no other copy.
-    const Version& at_target = verdict.target == name ? theirs : row.own.version;
-    if (verdict.reason == Reason::kSuspect && !at_target.state.exists() && !lies_in(key, "/etc"))
-      verdict.advises_source = true;
+    correct_advice(key, verdict.target == name ? theirs : row.own.version, verdict);
     if (verdict.reason <= Reason::kAlike) recorder_.adopt(key, row, theirs);
     // A version that follows to this node may end its differences with all others.
     const auto weight = [&](const Verdict& each) {

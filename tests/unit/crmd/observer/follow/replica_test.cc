@@ -303,6 +303,15 @@ TEST_F(Following, CompiledProgram_FollowsOnlyToTheSameProcessor) {
   EXPECT_EQ(two.content("/opt/tool"), "for x86");
 }
 
+TEST_F(Following, ClusterThatIsDisabledOnOneNode_AdviceEnablesItAgain) {
+  const std::string link = "/etc/systemd/system/multi-user.target.wants/pacemaker.service";
+  world.lists.behaviour.emplace_back("/etc/systemd/*.wants");
+  on_both(link, "enabled");
+  start();
+  one.write(link, "");
+  expect_held(link, Reason::kOwnBehaviour, "node2");
+}
+
 TEST_F(Following, FileOfAPackage_WaitsForTheSameVersion) {
   on_both("/etc/shipped", "1", {.flags = Version::kDefault, .package = "app"});
   one.facts.packages = two.facts.packages = {{"app", "1"}};
