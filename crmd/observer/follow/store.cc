@@ -155,8 +155,10 @@ base::Result<void> Store::keep_entry(const std::string& key, std::string_view co
 }
 
 void Store::flush() {
-  for (const std::string& path : std::exchange(unflushed_, {}))
-    fsync(process::UniqueFd(open(path.c_str(), O_RDONLY | O_CLOEXEC)).get());
+  for (const std::string& path : std::exchange(unflushed_, {})) {
+    if (const process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC)); file.get() >= 0)
+      fsync(file.get());
+  }
 }
 
 void Store::prune(std::chrono::system_clock::time_point now, std::int64_t most_bytes) {

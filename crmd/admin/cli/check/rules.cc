@@ -34,7 +34,7 @@ std::optional<Finding> finding_of(const policy::view::Problem& problem, const Fi
   // The status and this command accept a finding of the standby by the same rule.
   const Row* rule = problem.finding ? health::find_row(problem.finding->rule) : nullptr;
   // find_observed() lists what an observer has reported, unless a fresh survey disagrees.
-  if (rule != nullptr && rule != &row &&
+  if (problem.finding && rule != nullptr && rule != &row &&
       problem.finding->kind != policy::view::Finding::Kind::kNoFailover)
     return {};
   if (rule == nullptr) rule = &row;

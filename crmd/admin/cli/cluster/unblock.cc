@@ -236,9 +236,12 @@ class Unblocking {
       if (std::ranges::any_of(names, is_named)) continue;
       const auto id = policy::node_named(status_, word);
       const auto found = std::ranges::find_if(awaited, is_named);
-      if (!id && found == awaited.end())
-        return {base::Errc::kNotFound, base::cat("there is no node '", word, "'")};
-      names.push_back(found != awaited.end() ? *found : std::string(status_.node(*id).name));
+      if (found != awaited.end()) {
+        names.push_back(*found);
+        continue;
+      }
+      if (!id) return {base::Errc::kNotFound, base::cat("there is no node '", word, "'")};
+      names.emplace_back(status_.node(*id).name);
       if (base::equal_ignoring_case(names.back(), own_.name()))
         return {base::Errc::kUsage, base::cat(word, " is this node; name the node that is off")};
       std::erase_if(awaited, is_named);

@@ -57,7 +57,7 @@ Result<void> write_unless_present(Machine& node, const machines::FileInfo& file,
 /// The addresses then need no lease. The next guard has no memory of this boot, so it does not give
 /// back the rights that were settled before the new writes.
 Result<void> suspend_leases(Machine& node) {
-  const Result<void> done =
+  Result<void> done =
       node.execute({{"mkdir", "-p", "-m", "0700", std::string(witness::kRunFolder)}});
   if (!done) return done;
   return write_anew(node, {.path = std::string(witness::kBoardPath), .mode = 0600},

@@ -141,7 +141,8 @@ class RealFiles : public testing::Test {
     fs::create_directories(top + "/from");
     fs::create_directories(top + "/to");
     ledger = StoredLedger::open(top + "/state/follow/ledger").value();
-    tree = std::make_unique<NodeTree>(packages, store.emplace(top + "/state", *ledger));
+    store = std::make_unique<Store>(top + "/state", *ledger);
+    tree = std::make_unique<NodeTree>(packages, *store);
     if (!tree->stamp(top)) GTEST_SKIP() << "the build folder is on no disk of this machine";
   }
   void TearDown() override { fs::remove_all(top); }
@@ -171,7 +172,7 @@ class RealFiles : public testing::Test {
   std::string top = base::cat(fs::current_path().string(), "/follow-test-", getpid());
   Packages packages{top};
   std::unique_ptr<StoredLedger> ledger;
-  std::optional<Store> store;
+  std::unique_ptr<Store> store;
   std::unique_ptr<NodeTree> tree;
 };
 
