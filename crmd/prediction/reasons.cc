@@ -84,6 +84,7 @@ std::optional<RscId> blocker_of(const Plan& plan, RscId rsc) {
 }
 
 std::string colocation_clause(const Plan& plan, const policy::ScoreEntry& entry) {
+  if (!entry.why.other) return "a colocation excludes it";
   const std::string_view name = plan.status->resource(*entry.why.other).id;
   const auto place = plan.placement->resource(*entry.why.other).node;
   if (place == entry.node) return base::cat("it must not run with ", name);
@@ -119,7 +120,7 @@ std::string ban_clause(const Plan& plan, RscId rsc, const policy::ScoreEntry& en
       return has_stopped_role(plan, rsc) ? "its target-role is Stopped"
                                          : "it failed, and its on-fail setting keeps it stopped";
     case ScoreCause::kColocation:
-      return entry.why.other ? colocation_clause(plan, entry) : "a colocation excludes it";
+      return colocation_clause(plan, entry);
     case ScoreCause::kDependent:
       return base::cat(other, " must run with it and cannot run on ", node);
     case ScoreCause::kCapacity:

@@ -8,6 +8,7 @@
 #include "crmd/facts/split_turns.h"
 #include "crmd/facts/witness_reports.h"
 #include "crmd/what_if/ending.h"
+#include "lib/base/check.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 #include "lib/model/witness.h"
@@ -252,7 +253,9 @@ class Simulation {
   /// slice, there is no outcome if the whole cluster has to be asked.
   void fail_resource(const std::string& id, const std::string& node, Slice* slice) {
     const policy::Status& status = baseline_.status;
-    const policy::Resource& resource = status.resource(*policy::find_resource(status, id));
+    const auto found = policy::find_resource(status, id);
+    CHECK(found);
+    const policy::Resource& resource = status.resource(*found);
     const std::string_view host = status.node(resource.active_on.front()).name;
     const auto interval = monitor_interval(resource);
     // The executor reports the loss of a connection even without a monitor.

@@ -27,8 +27,11 @@ std::vector<std::string> systole::fuzz::seeds() {
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  for (const std::string_view address : {"10.10.10.10", "a0a:a0a:a0a:a0a:a0a:a0a:a0a:a0a"})
-    systole::native::ip::claims({data, size}, *systole::netlink::IpAddress::parse(address));
+  for (const std::string_view address : {"10.10.10.10", "a0a:a0a:a0a:a0a:a0a:a0a:a0a:a0a"}) {
+    const auto parsed = systole::netlink::IpAddress::parse(address);
+    if (!parsed) __builtin_trap();
+    systole::native::ip::claims({data, size}, *parsed);
+  }
   const auto update = tickler::decode_update(bytes);
   if (!update) return 0;
   if (encode(*update) != bytes) __builtin_trap();

@@ -154,7 +154,7 @@ base::Result<void> OwnDisk::find() {
   if (!attached_.empty()) return check();
   DiskChoice choice = choose();
   const std::string_view change = choice.device ? change_of(*choice.device) : "";
-  if (!change.empty()) {
+  if (choice.device && !change.empty()) {
     choice.uncertain = {name_for(*choice.device)};
   } else if (choice.device) {
     // A file system alone may be anybody's. check() learns the disk if DRBD can attach it.

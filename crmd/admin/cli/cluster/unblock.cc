@@ -238,10 +238,11 @@ class Unblocking {
       const auto found = std::ranges::find_if(awaited, is_named);
       if (found != awaited.end()) {
         names.push_back(*found);
-        continue;
+      } else if (id) {
+        names.emplace_back(status_.node(*id).name);
+      } else {
+        return {base::Errc::kNotFound, base::cat("there is no node '", word, "'")};
       }
-      if (!id) return {base::Errc::kNotFound, base::cat("there is no node '", word, "'")};
-      names.emplace_back(status_.node(*id).name);
       if (base::equal_ignoring_case(names.back(), own_.name()))
         return {base::Errc::kUsage, base::cat(word, " is this node; name the node that is off")};
       std::erase_if(awaited, is_named);

@@ -66,8 +66,9 @@ bool keep_watch(const facts::Source& source, const GuardOrder& order, const Scen
   ::setsid();
   for (const int number : {SIGHUP, SIGINT, SIGTERM}) std::signal(number, SIG_IGN);
   ::dup2(parent, STDIN_FILENO);
-  const int null = ::open("/dev/null", O_WRONLY);
-  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, stream);
+  if (const int null = ::open("/dev/null", O_WRONLY); null >= 0) {
+    for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, stream);
+  }
   ::closefrom(STDERR_FILENO + 1);
   for (int blind = 0; blind < kMostBlindLooks;
        std::this_thread::sleep_for(std::chrono::seconds(1))) {

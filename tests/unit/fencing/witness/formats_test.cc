@@ -44,15 +44,17 @@ TEST(WitnessFormats, VersionTwoOfThePromisesOpens) {
 }
 
 TEST(WitnessFormats, AnUpgradedGuardKeepsTheRightsOfTheOldOne) {
-  EXPECT_EQ(
-      parse_boot_memory("memory-2 rights=all=idle,holder=promised requests=holder=7.1")->tenures,
-      (Tenures{{{"holder", Tenure::kPromised}}, {{"holder", "7.1"}}}));
+  EXPECT_EQ(parse_boot_memory("memory-2 rights=all=idle,holder=promised requests=holder=7.1")
+                .value_or({})
+                .tenures,
+            (Tenures{{{"holder", Tenure::kPromised}}, {{"holder", "7.1"}}}));
 }
 
 TEST(WitnessFormats, OnlyAGuardWithSeparateRightsIsHeard) {
   EXPECT_FALSE(parse_peer_message("1 name=b armed clear"));
-  EXPECT_EQ(parse_peer_message("1 name=b clear separate-rights idle=holder")->rights.idle,
-            (RightSet{"all", "holder"}));
+  EXPECT_EQ(
+      parse_peer_message("1 name=b clear separate-rights idle=holder").value_or({}).rights.idle,
+      (RightSet{"all", "holder"}));
 }
 
 TEST(WitnessFormats, SettingsOpenAsEditorsSaveThem) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <memory>
 #include <optional>
 
 #include "agents/executor/shell/paused_checks.h"
@@ -31,18 +32,19 @@ class PauseTest : public testing::Test {
   ~PauseTest() override { std::filesystem::remove_all(folder_); }
 
   void begin(Milliseconds grace, bool has_controller = true, Milliseconds longest = 1h) {
-    units_.emplace(loop_, SystemdSettings{.open = [this] { return systemd_.open(); },
-                                          .bus_name = "",
-                                          .drop_in_folder = folder_,
-                                          .permit_folders = {folder_},
-                                          .pauses = {.folder = folder_ + "/pauses",
-                                                     .maintenance_permits =
-                                                         has_controller ? folder_ + "/crm" : "",
-                                                     .wants_folder = folder_ + "/wants",
-                                                     .package_locks = {folder_ + "/lock"},
-                                                     .grace = grace,
-                                                     .longest = longest,
-                                                     .review_interval = 1ms}});
+    units_ = std::make_unique<SystemdUnits>(
+        loop_,
+        SystemdSettings{.open = [this] { return systemd_.open(); },
+                        .bus_name = "",
+                        .drop_in_folder = folder_,
+                        .permit_folders = {folder_},
+                        .pauses = {.folder = folder_ + "/pauses",
+                                   .maintenance_permits = has_controller ? folder_ + "/crm" : "",
+                                   .wants_folder = folder_ + "/wants",
+                                   .package_locks = {folder_ + "/lock"},
+                                   .grace = grace,
+                                   .longest = longest,
+                                   .review_interval = 1ms}});
     units_->set_unit_down_handler([this](const std::string&) { ++reports_; });
     ASSERT_EQ(run(), ExitCode::kOk);
   }
@@ -84,7 +86,7 @@ class PauseTest : public testing::Test {
   daemon::EventLoop loop_;
   FakeSystemd systemd_;
   std::string folder_;
-  std::optional<SystemdUnits> units_;
+  std::unique_ptr<SystemdUnits> units_;
   int reports_ = 0;
 };
 

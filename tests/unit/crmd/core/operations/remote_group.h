@@ -53,7 +53,8 @@ class RemoteNodes : public testing::Test {
  protected:
   RemoteNodes() {
     group_.form({1, 2, 3});
-    coordinator_ = group_[1].coordinator()->value();
+    coordinator_ =
+        group_[1].coordinator().transform([](auto id) { return id.value(); }).value_or(0);
     holder_ = coordinator_ == 2 ? 3 : 2;
     other_ = 6 - coordinator_ - holder_;
     plan({});
