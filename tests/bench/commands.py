@@ -66,7 +66,8 @@ def more_services(count, seed):
 
 def install_agent(root):
     """Before the first boot of a machine."""
-    root.file(scale_cluster.AGENT_PATH).write_text(scale_cluster.AGENT.read_text().replace("/srv/scale", "/var/lib/scale"))
+    agent = scale_cluster.AGENT.read_text(encoding="utf-8")
+    root.file(scale_cluster.AGENT_PATH).write_text(agent.replace("/srv/scale", "/var/lib/scale"))
     scale_cluster.make_folder(root.file("/var/lib/scale"))
 
 
