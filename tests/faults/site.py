@@ -157,6 +157,13 @@ def install_witness(work: pathlib.Path) -> Layers:
     return install(work, WITNESS, "etcd-server")
 
 
+def name_the_page(root: roots.Root, name: str) -> None:
+    """The web server answers with the machine's name. That lies among the machine's own files, which the nodes do not compare."""
+    root.file("/etc/network").mkdir(exist_ok=True)
+    root.file("/etc/network/page").write_text(name)
+    root.file("/var/www/html/index.html").symlink_to("/etc/network/page")
+
+
 @contextlib.contextmanager
 def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout: layouts.Layout | None = None,
              device: str = IPMI) -> Iterator[ServerSite]:
@@ -173,7 +180,7 @@ def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout
             copy = roots.Root(folder, name, *others.get(name, node_layers))
             copies.append(copy.mount())
             roots.run("mount", "--bind", folder / "power", copy.file("/power"))
-            copy.file("/var/www/html/index.html").write_text(name)
+            name_the_page(copy, name)
             layouts.show_process(copy)
             layouts.keep_connections(copy)
             if layout or device in WITH_WITNESS:
