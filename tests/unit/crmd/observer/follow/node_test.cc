@@ -92,9 +92,9 @@ TEST(FollowedKeys, CannotLeaveTheirFolderOrBecomeAnOption) {
 TEST(MachineFiles, ShippedListsSeparateTheMachineFromItsApplications) {
   const auto lists = parse_machine_files(process::read_file(SYSTOLE_MACHINE_FILES).value_or(""));
   ASSERT_TRUE(lists);
-  for (const char* path :
-       {"/etc/ssh/ssh_host_rsa_key.pub", "/etc/network/interfaces", "/etc/shadow-",
-        "/etc/corosync/authkey", "/etc/nginx/.nginx.conf.swp", "/var/www.before-mirror/index.html"})
+  for (const char* path : {"/etc/ssh/ssh_host_rsa_key.pub", "/etc/network/interfaces",
+                           "/etc/shadow-", "/etc/corosync/authkey", "/etc/docker/key.json",
+                           "/etc/nginx/.nginx.conf.swp", "/var/www.before-mirror/index.html"})
     EXPECT_TRUE(lists->is_identity(path)) << path;
   for (const char* path :
        {"/etc/ssh/sshd_config", "/etc/pam.d/sshd", "/etc/sudoers.d/ann", "/etc/nftables.conf",
