@@ -26,6 +26,9 @@ def is_compiled(program):
 
 def run(*command):
     if emulator and is_compiled(command[0]):
+        # An emulated program cannot start another one, as `systole dashboard` does.
+        if command[1] == "dashboard":
+            command = (command[0].with_name("systole-dashboard"), *command[2:])
         command = (*emulator, *command)
     done = subprocess.run([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL, timeout=60, env=dict(os.environ, LC_ALL="C"))
