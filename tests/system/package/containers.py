@@ -365,6 +365,9 @@ def other_files(site: rack.Rack) -> None:
                 write(node.root, "/srv/listed/.env", cases["second"][".env"])
             engines.await_standby(first, name, "unknown", "does not read the same project")
         expect_exit(first, f"systole service remove {name} {FORCED}", 0)
+        # The nodes would go on reporting the differences in /srv.
+        for node in site.nodes:
+            node.run(f"rm -r /srv/{name}")
 
 
 def hidden_programs(site: rack.Rack) -> None:

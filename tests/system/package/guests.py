@@ -203,7 +203,7 @@ def refused_migration(site: rack.Rack) -> None:
     expect_exit(first, "systole move mail node2 --yes", 4, "migrate_to of mail-vm on node1 failed", "The move is abandoned")
     is_temporary = "cibadmin --query --scope configuration | grep --quiet systole-temporary"
     expect_exit(first, is_temporary, 1)
-    expect_exit(first, "systole claims release mail-vm node2 --yes", 1, "there is no claim")
+    expect_exit(first, "systole claims release mail-vm node2 --yes", 105, "there is no claim")
     expect_exit(first, f"systole move mail --yes --no-wait && {is_temporary}", 0)
     machines.wait_until(lambda: first.run(is_temporary, check=False).returncode, 180, "the temporary settings are removed")
     engines.settle(first)
