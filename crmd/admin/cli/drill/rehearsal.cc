@@ -149,11 +149,16 @@ Result<void> Rehearsal::await(base::Milliseconds patience,
 
 /// A mirror or a replica may first have to catch up.
 Result<void> Rehearsal::await_health() const {
-  return await(timeout_, [](const Scene& scene) -> Result<void> {
+  const auto is_healthy = [](const Scene& scene) -> Result<void> {
     if (auto calm = expect_no_failure(scene.view); !calm || scene.view.problems.empty())
       return calm;
     return {Errc::kTimeout, scene.view.problems.front().message};
-  });
+  };
+  const auto silence = std::min<base::Milliseconds>(timeout_, std::chrono::seconds(30));
+  Result<void> healthy = await(silence, is_healthy);
+  if (healthy || healthy.error().code != Errc::kTimeout || silence == timeout_) return healthy;
+  say_(cat("Waiting for the end of this problem: ", healthy.error().message));
+  return await(timeout_ - silence, is_healthy);
 }
 
 Result<void> Rehearsal::begin() {
