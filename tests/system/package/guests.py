@@ -271,7 +271,8 @@ def unrecorded_snapshot(site: rack.Rack) -> None:
 def later_devices(site: rack.Rack) -> None:
     """A guest gets a volume of a pool, and then a machine type that its standby lacks."""
     first, second = site.nodes
-    # prepare() has given each machine a UUID of its own.
+    # The earlier parts have left a guest that cannot start, and disks on one node. Each machine has a UUID of its own.
+    first.run(f"systole service remove wiki {FORCED} && rm /srv/late.*")
     first.run("systole set cluster check-ignore=file-differs:/etc/libvirt/libvirtd.conf --yes")
     define(first, "pooled")
     expect_exit(first, f"{ADD} pooled --vm pooled --prefer node1", 0)
