@@ -65,3 +65,11 @@ class MixedCluster(Cluster):
         super().__init__(name, work)
         self.arm_image = ArmImage(self.image.work / cross.ARCHITECTURE)
         self.nodes[1] = self.guests[1] = ArmGuest(self, self.nodes[1].number)
+
+    def _follow_manual(self) -> None:
+        """Each of the two images has keys of its own, so the nodes first learn to trust each other."""
+        for node, other in (self.nodes, self.nodes[::-1]):
+            for name in ("authorized_keys", "known_hosts"):
+                path = f"/home/admin/.ssh/{name}"
+                other.run("sh", "-c", 'echo "$0" >>"$1"', node.output(f"head -n 1 {path}"), path)
+        super()._follow_manual()

@@ -76,6 +76,7 @@ class Guest(mirror_machines.MirrorNode):
         words = [*self.emulator, "-accel", "tcg", "-nodefaults", "-display", "none", "-m", str(self.memory_mib),
                  "-kernel", "vmlinuz", "-initrd", "initrd", "-serial", "stdio", "-qmp", "unix:qmp,server=on,wait=off",
                  "-append", f"root=LABEL=system ro quiet console={self.serial_port} {FAST_BOOT} systemd.hostname={self.name}"
+                            f" systemd.default_device_timeout_sec={BOOT_SECONDS}"
                             f" systemd.setenv=LAB_SHELL_ADDRESS={self.shell_address}",
                  "-device", "virtio-rng-pci,addr=6", "-device", f"virtio-scsi-pci,addr={SCSI_PCI_SLOT}",
                  # The host's cache outlives QEMU, so a flush need not wait for the host's disk.
