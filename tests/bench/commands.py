@@ -99,7 +99,7 @@ class Timer:
         self.time("cluster create", "systole cluster create --tolerate 20s " +
                   " ".join(f"{name}=10.99.9.{name[4:]}" for name in names))
         self.time("fence add", "systole fence add netns socket=/power/socket --yes " + " ".join(f"{n}={n}" for n in names))
-        self.node.put("/root/more.xml", more_services(services, seed))
+        self.node.root.file("/root/more.xml").write_text(more_services(services, seed), encoding="utf-8")
         self.node.run("cibadmin --modify --allow-create --scope configuration --xml-file /root/more.xml")
         self.time("service add --unit", f"systole service add web --address 10.99.9.100 --unit nginx {FORCED}")
         self.node.run(f"systole move web node1 {FORCED} && echo hacluster:secret | chpasswd && "
