@@ -2,7 +2,6 @@
 
 #include <sys/random.h>
 #include <sys/stat.h>
-#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -42,12 +41,6 @@ constexpr std::size_t kMostNamedFolders = 200;
 
 Now read_clocks() {
   return {process::time_since_boot(), std::time(nullptr)};
-}
-
-std::string own_processor() {
-  utsname names{};
-  uname(&names);
-  return names.machine;
 }
 
 std::uint64_t random_id() {

@@ -191,6 +191,8 @@ void NodeTree::describe_package(const std::string& key, const std::string& md5, 
     if (path == key) version.flags |= kOwned;
     break;
   }
+  if (version.package.empty() && folder_of(key) == "/etc" && changed <= packages_.last_change())
+    version.package = packages_.maker_of(key, changed, kInstallationTime);
   const auto package = packages_.find(version.package);
   if (!package || !version.state.exists()) return;
   const bool is_shipped = version.has(kOwned) && packages_.package_of(key, "another").empty();
@@ -264,7 +266,9 @@ std::optional<Entry> NodeTree::look_at_path(const std::string& key) {
     version.size = status.st_size;
     version.modified = status.st_mtime;
   }
-  if (state.kind == State::Kind::kFile && content.starts_with("\177ELF"))
+  if (names_processor(key) ||
+      (state.kind == State::Kind::kLink ? names_processor(content)
+                                        : content.starts_with(kMachineCodeMark)))
     version.flags |= kMachineCode;
   const bool is_whole = state.kind == State::Kind::kFile && std::ssize(content) == status.st_size;
   if (is_whole && !content.contains('\0')) describe_text(key, content, version);

@@ -86,8 +86,35 @@ class Comparison {
   }
 
   bool has_other_version(const std::string& package) const {
-    return needs_.packages.contains(package) && has_.packages.contains(package) &&
-           needs_.packages.at(package).version != has_.packages.at(package).version;
+    if (!needs_.packages.contains(package) || !has_.packages.contains(package)) return false;
+    const std::string& needed = needs_.packages.at(package).version;
+    const std::string& found = has_.packages.at(package).version;
+    return has_other_processor() ? source_version(needed) != source_version(found)
+                                 : needed != found;
+  }
+
+  bool has_other_processor() const {
+    return !needs_.processor.empty() && needs_.processor != has_.processor;
+  }
+
+  /// Whether a copy would be useless on the standby. A package can also generate its scripts and
+  /// tables for one processor.
+  bool is_for_one_processor(const std::string& path, const File& needed, const File& found) const {
+    return has_other_processor() && (needed.is_native || found.is_native ||
+                                     (is_system_file(path) && needed.type == found.type));
+  }
+
+  /// Such a file is missing, or its package is. Only a person knows whether two builds are alike.
+  void compare_native_file(const std::string& path, const File& needed, const File& found,
+                           model::ReadinessFindings& files) {
+    if (blame_package(path, needed, found) || !needed.package.empty() || names_processor(path) ||
+        !needed.is_native || needed.type != File::Type::kFile)
+      return;
+    if (found.type == File::Type::kAbsent || needed.digest == found.digest) {
+      files.push_back({std::string(rule::kFileDiffers), path,
+                       cat(path, " is a program for ", needs_.processor, ", and ", standby_,
+                           " needs a build of it for ", has_.processor)});
+    }
   }
 
   void compare_programs() {
@@ -128,6 +155,8 @@ class Comparison {
   void compare_file(const std::string& path, model::ReadinessFindings& files) {
     const File& needed = entry_of(needs_.files, path);
     const File& found = entry_of(has_.files, path);
+    if (is_for_one_processor(path, needed, found))
+      return compare_native_file(path, needed, found, files);
     const std::string difference = difference_of(needed, found);
     if (difference.empty() || explained_.contains(path) || blame_package(path, needed, found))
       return;
@@ -222,13 +251,13 @@ class Comparison {
   void compare_images() {
     for (const auto& [name, needed] : needs_.images) {
       const bool exists = has_.images.contains(name);
-      if (exists && (needed.digest.empty() || needed.digest == has_.images.at(name).digest))
-        continue;
+      const bool is_comparable = !needed.digest.empty() && !has_other_processor();
+      if (exists && (!is_comparable || needed.digest == has_.images.at(name).digest)) continue;
       const std::string text = exists ? cat("The image ", name, " on ", standby_,
                                             " is not the one that runs on ", source_)
                                       : cat(standby_, " lacks the image ", name);
       // `docker load` does not restore a name that has a digest.
-      if (needed.digest.empty() || name.find('@') != std::string::npos) {
+      if (!is_comparable || name.find('@') != std::string::npos) {
         add(rule::kImageDiffers, name, text, "docker pull " + shell_quote(name), standby_);
         continue;
       }

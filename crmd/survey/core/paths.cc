@@ -198,6 +198,12 @@ bool is_system_file(std::string_view path) {
          !lies_in(path, "/usr/local");
 }
 
+bool names_processor(std::string_view path) {
+  return std::ranges::any_of(
+      base::split("x86_64 x86-64 amd64 aarch64 arm64 linux-gnu", " "),
+      [&](std::string_view word) { return find_word(path, word) != std::string_view::npos; });
+}
+
 bool is_among_settings(std::string_view path) {
   return lies_in_any(path, "/etc /root /usr/local/bin /usr/local/etc /usr/local/sbin");
 }

@@ -54,6 +54,8 @@ bool is_certificate(std::string_view path);
 bool is_volatile(std::string_view path);
 /// Whether only packages put files there.
 bool is_system_file(std::string_view path);
+/// Whether it is for one architecture, as "/usr/lib/x86_64-linux-gnu" is.
+bool names_processor(std::string_view path);
 /// A file elsewhere may be a service's data, which an old backup must not replace.
 bool is_among_settings(std::string_view path);
 

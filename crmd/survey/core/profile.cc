@@ -32,7 +32,8 @@ void read_profile_row(const model::Row& row, Profile& profile) {
                          row[7],
                          row[8],
                          !row[9].empty(),
-                         base::parse_integer<std::uint64_t>(row[10]).value_or(0)};
+                         base::parse_integer<std::uint64_t>(row[10]).value_or(0),
+                         !row[11].empty()};
   } else if (kind == "program") {
     needs.programs[name] = {row[2], row[3], row[4]};
   } else if (kind == "package") {
@@ -68,12 +69,19 @@ void read_profile_row(const model::Row& row, Profile& profile) {
 
 }  // namespace
 
+std::string_view source_version(std::string_view version) {
+  const std::size_t suffix = version.rfind("+b");
+  const bool is_rebuilt =
+      suffix != std::string_view::npos && base::parse_integer<unsigned>(version.substr(suffix + 2));
+  return is_rebuilt ? version.substr(0, suffix) : version;
+}
+
 std::string to_text(const Profile& profile) {
   const Inventory& needs = profile.needs;
   std::string text(kProfileHeading);
   // The empty field would make release 0.6 compare the accounts of all people.
   append_row({"service", profile.service, profile.node, profile.key_id, "",
-              flag_text(needs.has_hosts), flag_text(needs.gap.empty()), needs.gap},
+              flag_text(needs.has_hosts), flag_text(needs.gap.empty()), needs.gap, needs.processor},
              text);
   for (const auto& [name, each] : needs.programs)
     append_row({"program", name, each.resource, each.state, each.file}, text);
@@ -81,7 +89,7 @@ std::string to_text(const Profile& profile) {
     append_row(
         {"file", path, base::cat(static_cast<char>(each.type)), each.owner, each.mode, each.digest,
          each.neutral_digest, each.package, each.reader, flag_text(each.is_listed),
-         each.capabilities == 0 ? "" : base::cat(each.capabilities)},
+         each.capabilities == 0 ? "" : base::cat(each.capabilities), flag_text(each.is_native)},
         text);
   }
   for (const auto& [name, each] : needs.packages) {
@@ -126,6 +134,7 @@ std::optional<Profile> parse_profile(std::string_view text) {
   Profile profile{first[1], first[2], first[3]};
   profile.needs.has_hosts = !first[5].empty();
   profile.needs.gap = first[7];
+  profile.needs.processor = first[8];
   if (first[6].empty()) profile.needs.note_gap("the survey of " + profile.node + " is incomplete");
   for (const std::string_view row : rows) read_profile_row(model::Row(row), profile);
   return profile;

@@ -36,6 +36,7 @@ struct File {
   std::string reader{};            ///< the member that was seen to read it
   bool is_listed = false;          ///< a folder in which the standby must have no further entries
   std::uint64_t capabilities = 0;  ///< the permitted ones of a program; compared with the mode
+  bool is_native = false;          ///< it is machine code, or its path or target names a processor
 
   bool operator==(const File&) const = default;
 };
@@ -47,6 +48,9 @@ struct Package {
 
   bool operator==(const Package&) const = default;
 };
+
+/// Without the suffix of a rebuild, such as "+b2", which Debian counts for each architecture.
+std::string_view source_version(std::string_view version);
 
 /// A unit or an agent.
 struct Program {
@@ -142,6 +146,7 @@ struct Inventory {
   /// What a guest needs of its node: a title for each key, such as "path /dev/kvm".
   std::map<std::string, std::string> facilities{};
   std::vector<Server> servers{};
+  std::string processor{};  ///< as `uname -m` prints it
   /// Why the inventory is incomplete, as a clause. The standby is then unknown at best.
   std::string gap{};
 

@@ -62,13 +62,15 @@ Contents::Summary Contents::read(const std::string& path, off_t size) const {
   const off_t samples = std::min(blocks, kMostBlocks);
   std::string digests = base::cat(size);
   std::string block;
+  Summary summary;
   for (off_t each = 0; each < samples; ++each) {
     const off_t position = each * (blocks - 1) / std::max<off_t>(samples - 1, 1) * kLargestSettings;
     block.resize(static_cast<std::size_t>(std::min(kLargestSettings, size - position)));
     if (pread(file.get(), block.data(), block.size(), position) != std::ssize(block)) return {};
     digests += digest(block);
+    if (each == 0) summary.is_machine_code = block.starts_with(kMachineCodeMark);
   }
-  Summary summary{digest(digests)};
+  summary.digest = digest(digests);
   if (blocks > 1 || lies_in_any(path, "/usr/bin /usr/lib /usr/sbin /usr/share")) return summary;
   if (lies_in(path, "/etc")) summary.md5 = base::md5_hex(block);
   summary.is_settings = block.find('\0') == std::string::npos;

@@ -13,6 +13,9 @@ namespace systole::observer {
 /// The largest file that counts as settings.
 inline constexpr off_t kLargestSettings = 256 << 10;
 
+/// The first bytes of a compiled program or library.
+inline constexpr std::string_view kMachineCodeMark = "\177ELF";
+
 /// Computes keyed digests, and reads a file again only after it has changed.
 class Contents {
  public:
@@ -22,6 +25,7 @@ class Contents {
     std::string md5{};             ///< of a file in /etc, for dpkg's records; never published
     std::vector<std::string> mentions{};
     bool is_settings = false;  ///< a small text outside the packages' folders
+    bool is_machine_code = false;
   };
 
   /// Forgets the files that have not been used since the last call.

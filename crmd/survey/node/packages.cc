@@ -88,7 +88,8 @@ void Packages::read_ucf() {
 
 std::map<std::string, std::string> Packages::versions() const {
   std::map<std::string, std::string> all;
-  for (const auto& [name, entry] : installed_) all.emplace(name, entry.package.version);
+  for (const auto& [name, entry] : installed_)
+    all.emplace(name, source_version(entry.package.version));
   return all;
 }
 
@@ -118,6 +119,16 @@ std::string Packages::package_of(const std::string& path, const std::string& md5
   const bool is_edited = !md5.empty() && shipped != shipped_md5_.end() && shipped->second != md5;
   return owner == owners_.end() || is_edited || !installed_.contains(owner->second) ? ""
                                                                                     : owner->second;
+}
+
+std::string Packages::maker_of(const std::string& path, UnixTime changed, UnixTime period) const {
+  for (const auto& [name, entry] : installed_) {
+    const UnixTime delay = changed - entry.package.installed;
+    if (delay >= 0 && delay <= period &&
+        mentions(read_text(entry.list.substr(0, entry.list.rfind('.')) + ".postinst"), path))
+      return name;
+  }
+  return "";
 }
 
 const std::set<std::string>& Packages::settings_beside(const std::string& path, Queries& queries) {

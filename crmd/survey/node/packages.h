@@ -21,7 +21,7 @@ class Packages {
   /// Reads the databases again if they have changed.
   void refresh();
 
-  /// Of all installed packages, by name.
+  /// The source_version() of each installed package.
   std::map<std::string, std::string> versions() const;
   /// When dpkg has last written its database.
   UnixTime last_change() const { return last_change_; }
@@ -31,6 +31,9 @@ class Packages {
   void look_up(const std::vector<std::string>& paths);
   /// Empty if no package has the file. So it is for a settings file whose `md5` shows an edit.
   std::string package_of(const std::string& path, const std::string& md5 = "") const;
+  /// The package that was unpacked at most `period` before a file changed, and whose script names
+  /// that file. Empty if there is none.
+  std::string maker_of(const std::string& path, UnixTime changed, UnixTime period) const;
   /// The entries of /etc in which the packages have files that were built together with that of
   /// `path`. The settings are often in another package than the unit, as with samba-common.
   /// Without dpkg, RPM is asked for the one package.

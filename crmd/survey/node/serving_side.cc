@@ -37,6 +37,7 @@ class Profiler {
 
   Profile run(Caller caller, std::vector<LocalData> known_data) && {
     description_.local_data = std::move(known_data);
+    profile_.needs.processor = own_processor();
     for (const std::string& path : service_.paths) files_.add_demanded(path);
     for (const Member& member : service_.members) describe_member(member, caller);
     describe_usage();

@@ -125,7 +125,7 @@ model::ServiceReadiness judge_standby(Survey& survey, const Service& service,
     readiness.gap = "the nodes have different keys for Corosync";
     return readiness;
   }
-  Inventory found{.gap = needs.gap};
+  Inventory found{.processor = own_processor(), .gap = needs.gap};
   inspect_programs(survey, needs, found);
   inspect_files(survey, needs, found);
   inspect_listeners(survey, service, needs, found);

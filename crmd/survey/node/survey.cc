@@ -53,6 +53,12 @@ std::set<std::string> parts_of(const Unit& unit) {
 
 }  // namespace
 
+std::string own_processor() {
+  utsname names{};
+  uname(&names);
+  return names.machine;
+}
+
 Survey::Survey(Caches& caches, const OwnNode& node, const ClusterFacts& cluster,
                const std::vector<Service>& services)
     : caches_(caches),
@@ -183,13 +189,15 @@ File Survey::describe_file(const std::string& path, bool with_content) {
     const std::string target = read_link(path);
     return {.type = Type::kLink,
             .digest = contents().digest(normal_path(
-                target.starts_with('/') ? target : base::cat(folder_of(path), "/", target)))};
+                target.starts_with('/') ? target : base::cat(folder_of(path), "/", target))),
+            .is_native = names_processor(path) || names_processor(target)};
   }
   File file{S_ISREG(mode)   ? Type::kFile
             : S_ISDIR(mode) ? Type::kFolder
                             : Type::kOther,
             accounts_.owner_text(status->st_uid, status->st_gid),
             base::cat(mode >> 9U & 7U, mode >> 6U & 7U, mode >> 3U & 7U, mode & 7U)};
+  file.is_native = names_processor(path);
   if (!with_content || file.type != Type::kFile) return file;
   if ((mode & S_IXUSR) != 0) file.capabilities = capabilities_of(path);
   // A table such as aliases.db has random bytes, so the text from which it was made stands for it.
@@ -200,6 +208,7 @@ File Survey::describe_file(const std::string& path, bool with_content) {
       source != nullptr && source->is_settings ? *source : contents().summarize(path, *status);
   file.digest = summary.digest;
   file.neutral_digest = summary.neutral_digest;
+  file.is_native |= summary.is_machine_code;
   return file;
 }
 

@@ -31,6 +31,9 @@ struct OwnNode {
   std::uint32_t id = 0;  ///< Corosync's
 };
 
+/// As `uname -m` prints it.
+std::string own_processor();
+
 /// One look at this node, shared by all services.
 class Survey {
  public:

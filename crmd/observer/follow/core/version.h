@@ -55,7 +55,7 @@ struct Version {
     kOwned = 1U << 6,    ///< the package lists this very path
     kJob = 1U << 7,      ///< it has a cron job that would run on every node that has it
     kLost = 1U << 8,     ///< a node without a service has deleted it, and changed nothing beside it
-    kMachineCode = 1U << 9,  ///< a program or library for the processor of its node
+    kMachineCode = 1U << 9,  ///< it is for the processor of its node, as a program is
   };
 
   std::uint64_t id = 0;

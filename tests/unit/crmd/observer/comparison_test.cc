@@ -85,6 +85,39 @@ TEST_F(StandbyComparison, ReportsAnEdit_DuringARollingUpdate) {
                                       "file-differs:/etc/b  systole sync web"));
 }
 
+TEST_F(StandbyComparison, NeverCopiesMachineCode_ToAnotherProcessor) {
+  const auto native = [](const std::string& digest, const std::string& package) {
+    File file = packaged(digest, package);
+    file.is_native = true;
+    return file;
+  };
+  needs.files = {{"/usr/bin/app", native("x", "app")},
+                 {"/usr/lib/x86_64-linux-gnu/a.so", native("x", "lib")},
+                 {"/usr/lib/x86_64-linux-gnu/b.so", native("x", "extension")},
+                 {"/usr/lib/app/Config.pm", packaged("x")},
+                 {"/etc/app", packaged("x", "")},
+                 {"/opt/built", native("x", "")},
+                 {"/opt/copied", native("x", "")},
+                 {"/opt/missing", native("x", "")}};
+  needs.packages = {{"app", {"1"}}, {"lib", {"1-2+b1"}}, {"extension", {"1"}}};
+  needs.images = {{"web", {"x"}}, {"gone", {"x"}}};
+  needs.processor = "x86_64";
+  has.files = {
+      {"/usr/bin/app", native("a", "app")}, {"/usr/lib/app/Config.pm", packaged("a")},
+      {"/etc/app", packaged("a", "")},      {"/etc/aarch64-linux-gnu.conf", native("", "lib")},
+      {"/opt/built", native("a", "")},      {"/opt/copied", native("x", "")}};
+  has.packages = {{"app", {"1"}}, {"lib", {"1-2+b2"}}};
+  has.images = {{"web", {"a"}}};
+  has.processor = "aarch64";
+  EXPECT_THAT(findings(2 * kPackageGrace),
+              ElementsAre("package-differs:extension b apt-get install extension",
+                          "image-differs:gone b docker pull gone",
+                          "file-differs:/etc/app  systole sync web", "file-differs:/opt/copied  ",
+                          "file-differs:/opt/missing  "));
+  has.packages["app"].version = "0.9";
+  EXPECT_THAT(findings(2 * kPackageGrace), testing::Contains(HasSubstr("package-differs:app")));
+}
+
 TEST_F(StandbyComparison, NamesAMissingPackageOnce) {
   needs.files = {{"/usr/lib/app.service", packaged("1")},
                  {"/usr/lib/a.so", packaged("1", "extension")},

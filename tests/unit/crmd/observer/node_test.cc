@@ -520,6 +520,20 @@ TEST_F(ObservedNode, KnowsThePackageOfAFile_UnlessItWasEdited) {
   EXPECT_FALSE(packages.find("old"));
 }
 
+TEST_F(ObservedNode, KnowsThePackageWhoseScriptHasMadeAFile) {
+  write("/opt/dpkg/status",
+        "Package: app\nStatus: install ok installed\nArchitecture: amd64\nVersion: 1-2+b1\n");
+  write("/opt/dpkg/info/app:amd64.list", "/usr/bin/app\n");
+  write("/opt/dpkg/info/app:amd64.postinst", "DATABASE=/etc/appdb2\n");
+  Packages packages("/opt");
+  packages.refresh();
+  const UnixTime installed = packages.find("app").value_or(Package()).installed;
+  EXPECT_EQ(packages.maker_of("/etc/appdb2", installed + 5, 60), "app");
+  EXPECT_EQ(packages.maker_of("/etc/appdb2", installed + 500, 60), "");
+  EXPECT_EQ(packages.maker_of("/etc/appdb", installed + 5, 60), "");
+  EXPECT_EQ(packages.versions().at("app"), "1-2");
+}
+
 TEST_F(ObservedNode, RemembersAcrossARestart_AndLeavesALaterFormatAlone) {
   write("/opt/state/new", "observer-memory,2");
   MemoryStore store("/opt/state");
