@@ -16,6 +16,8 @@ TRIPLET = "aarch64-linux-gnu"
 GCC = "16"
 MOUNT = "/opt/cross"
 PACKAGES = f"g++-{GCC}-{TRIPLET} qemu-user"
+# For the build and its unit tests.
+NATIVE_TOOLS = "ccache:native, iproute2:native"
 # The compiler would prefer testing's C library to that of the release.
 PRUNE = "dpkg --remove --force-depends libc6-dev-arm64-cross libc6-arm64-cross linux-libc-dev-arm64-cross"
 LOADER = f"{MOUNT}/usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2 --library-path {MOUNT}/usr/lib/x86_64-linux-gnu"
@@ -54,7 +56,7 @@ def install_dependencies(root: roots.Root, control: pathlib.Path) -> None:
     dependencies = re.findall(r"^Build-Depends:((?:\n .*)+)", control.read_text(encoding="utf-8"), re.M)[0]
     root.run(f"dpkg --add-architecture {ARCHITECTURE} && apt-get update -q")
     root.run(f'apt-get satisfy -y -q --no-install-recommends --host-architecture {ARCHITECTURE} "$WANTED"',
-             WANTED=" ".join(f"ccache:native, libc6-dev, {dependencies}".split()).rstrip(","))
+             WANTED=" ".join(f"{NATIVE_TOOLS}, libc6-dev, {dependencies}".split()).rstrip(","))
 
 
 def lend_program(root: roots.Root, command: str, program: str, options: str = "") -> None:

@@ -193,6 +193,7 @@ long_arm64() { # the unit tests under qemu-user, and the README's cluster with a
     local tree=build/arm64/tree
     copy_sources $tree
     cp -a $tree/packaging/debian $tree/debian
+    cc -static -DKEEPER="\"$PWD/build/arm64/keeper\"" -o build/arm64/keeper_launcher tests/system/arm64/keeper_launcher.c
     CCACHE_DIR=$(ccache -k cache_dir) DEB_BUILD_OPTIONS="nocheck parallel=$jobs" \
         go_on in_cross_root 13 $tree --emulate sh tests/system/arm64/unit_tests.sh "$jobs"
     (verb_package --debian 13)

@@ -20,6 +20,8 @@ from tests.harness import lab as labs
 from tests.harness import root as roots
 
 TOOLS = "build-essential ccache mold"
+# Some unit tests make a user namespace, which the kernel forbids in a plain chroot.
+BECOME_ROOT = 'mount --rbind "$0" "$0"; cd "$0"; mount --move . /; exec chroot . "$@"'
 
 
 def install_dependencies(root, control, debian):
@@ -64,7 +66,8 @@ def mount_builder(work, control, arguments):
     base = [roots.make_base(work, arguments.debian)]
     if arguments.cross:
         name += f"-{cross.ARCHITECTURE}"
-        layers = roots.made(work, name, base, [source_stanza], lambda root: cross.install_dependencies(root, control))
+        layers = roots.made(work, name, base, [source_stanza, cross.NATIVE_TOOLS.encode()],
+                            lambda root: cross.install_dependencies(root, control))
     else:
         layers = roots.made(work, name, base, [source_stanza, TOOLS.encode()],
                             lambda root: install_dependencies(root, control, arguments.debian))
@@ -98,8 +101,12 @@ def main():
         roots.run("mount", "--bind", folder, root.file(folder))
     # The root has no other locales, and the compiler cache looks at the locale.
     inside = ["env", "--chdir", tree, "PATH=/usr/local/bin:/usr/sbin:/usr/bin", "LC_ALL=C.UTF-8", *arguments.command]
-    launcher = emulation.launcher(cross.emulator(tools)) if arguments.emulate else ()
-    return subprocess.run([*launcher, "chroot", root.path, *inside], check=False).returncode
+    enter = ["chroot", root.path]
+    if arguments.emulate:
+        roots.run("mount", "--rbind", "/sys", root.file("/sys"))
+        roots.run("mount", "-t", "devpts", "-o", "newinstance,ptmxmode=666", "devpts", root.file("/dev/pts"))
+        enter = [*emulation.launcher(cross.emulator(tools)), "unshare", "--mount", "sh", "-ec", BECOME_ROOT, root.path]
+    return subprocess.run([*enter, *inside], check=False).returncode
 
 
 if __name__ == "__main__":
