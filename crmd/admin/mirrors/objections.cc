@@ -19,10 +19,22 @@ done | head -n 5
 for queue in $(postconf -h queue_directory 2>/dev/null) $(exim4 -n -bP spool_directory 2>/dev/null); do
   if lies_in "$queue" "$0"; then printf 'queue %s\n' "$queue"; fi
 done
-if sshd -T 2>/dev/null | grep -Eq '^authorizedkeys(file|command)( .*)? /'; then exit; fi
-for user in root $(getent group sudo wheel admin | cut -d: -f4 | tr , '\n' | sort -u); do
-  keys=$(getent passwd "$user" | cut -d: -f6)/.ssh/authorized_keys
-  if [ -s "$keys" ] && lies_in "$keys" "$0"; then printf 'keys %s\n' "$user"; fi
+set -f
+getent passwd | while IFS=: read -r user _ id _ _ home _; do
+  [ -d "$home/.ssh" ] && lies_in "$home/.ssh" "$0" || continue
+  [ "$id" = 0 ] || id -nG -- "$user" | tr ' ' '\n' | grep -Eqx 'sudo|wheel|admin' ||
+    LC_ALL=C sudo -n -l -U "$user" 2>/dev/null | grep -q 'may run' || continue
+  settings=$(sshd -T -C "user=$user" 2>/dev/null)
+  if echo "$settings" | grep -q '^authorizedkeyscommand /'; then continue; fi
+  files=$(echo "$settings" | sed -n "s|%h|$home|g; s|%u|$user|g; s|%U|$id|g; s|^authorizedkeysfile ||p")
+  has_keys=false
+  for keys in ${files:-.ssh/authorized_keys}; do
+    case $keys in /*) ;; *) keys=$home/$keys ;; esac
+    [ -s "$keys" ] || continue
+    lies_in "$keys" "$0" || continue 2
+    has_keys=true
+  done
+  if $has_keys; then printf 'keys %s\n' "$user"; fi
 done)sh";
 
 std::string objection_for(std::string_view kind, std::string_view name) {

@@ -173,7 +173,9 @@ class ExistingApplications(ApplicationTest):
         self.exits(3, f"systole service add app --mirror /dev/sdb,/var/spool/postfix --unit postfix@- {YES}", "sendmail needs")
         first.run("useradd -G sudo boss && install -D /etc/hostname /home/boss/.ssh/authorized_keys")
         self.exits(3, f"systole service add app --mirror /dev/sdb,/home --unit dovecot {YES}", "boss could not log in")
-        first.run("userdel boss && rm -r /home/boss")
+        first.run("echo 'AuthorizedKeysFile .ssh/authorized_keys /etc/ssh/keys/%u' >/etc/ssh/sshd_config.d/keys.conf")
+        self.exits(3, f"systole service add app --mirror /dev/sdb,/home --unit dovecot {YES}", "boss could not log in")
+        first.run("rm /etc/ssh/sshd_config.d/keys.conf && userdel boss && rm -r /home/boss")
         for place, script in recipe.blocks("postfix.md", [(r"example\.org", "example.test"), (r"192\.0\.2\.100", ADDRESS)]):
             for node in self.lab.nodes if place == "both nodes" else [first]:
                 self.lab.shell(node, script)
