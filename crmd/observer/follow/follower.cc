@@ -191,8 +191,12 @@ void Follower::watch_failures(const NodeCondition& condition) {
     last_trouble_ = now.boot;
   }
   if (failed_services_.empty()) return;
-  // A cleanup erases the failures before the service has shown that it works.
-  if (!std::ranges::includes(condition.whole_services, failed_services_)) last_trouble_ = now.boot;
+  // A cleanup erases the failures before the service has shown that it works. One that has been
+  // removed is not waited for.
+  for (const Service& each : context_.view.services()) {
+    if (failed_services_.contains(each.name) && !condition.whole_services.contains(each.name))
+      last_trouble_ = now.boot;
+  }
   if (condition.is_failing || now.boot < last_trouble_ + kTimeToRecover) return;
   failed_services_.clear();
   replica_->recorder().note_recovery(now);
