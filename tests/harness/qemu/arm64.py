@@ -68,8 +68,8 @@ class MixedCluster(Cluster):
 
     def _follow_manual(self) -> None:
         """Each of the two images has keys of its own, so the nodes first learn to trust each other."""
-        for node, other in (self.nodes, self.nodes[::-1]):
-            for name in ("authorized_keys", "known_hosts"):
-                path = f"/home/admin/.ssh/{name}"
-                other.run("sh", "-c", 'echo "$0" >>"$1"', node.output(f"head -n 1 {path}"), path)
+        for path in ("/home/admin/.ssh/authorized_keys", "/home/admin/.ssh/known_hosts"):
+            both = "\n".join(node.output(f"cat {path}") for node in self.nodes)
+            for node in self.nodes:
+                node.run("sh", "-c", 'echo "$0" >"$1"', both, path)
         super()._follow_manual()

@@ -1,6 +1,8 @@
 """The system disks and kernels of the guests. Packages are installed in a chroot, because that is slow under emulation."""
 
+import atexit
 import dataclasses
+import functools
 import pathlib
 import shutil
 import tempfile
@@ -56,10 +58,10 @@ class Image:
         return self.work / "stock-node/cluster"
 
     def install(self, packages: list[pathlib.Path]) -> None:
-        """Makes the files that are missing or outdated."""
+        """Makes the files that are missing or outdated. The packages may be in several folders, one for each architecture."""
         with lab_image.locked(self.work):
             self.layer("stock-node", self._system_layers(), [package.read_bytes() for package in packages],
-                       lambda root: self._fill_node(root, packages[0].parent))
+                       lambda root: self._fill_node(root, signed_repository(*sorted({each.parent for each in packages}))))
 
     def base(self) -> pathlib.Path:
         """A minimal Debian."""
@@ -92,13 +94,21 @@ class Image:
         root.run(CUSTOMIZE.read_text(encoding="utf-8"), PASSWORD=ipmi.PASSWORD)
         write_disk(root, self.disk("witness"))
 
-    def _fill_node(self, root: roots.Root, packages: pathlib.Path) -> None:
+    def _fill_node(self, root: roots.Root, published: pathlib.Path) -> None:
         prepare_apt(root)
-        with tempfile.TemporaryDirectory() as home:
-            repository.publish(root.file(repository.FOLDER), pathlib.Path(home), f"debian{DEBIAN}={packages}")
+        shutil.copytree(published, root.file(repository.FOLDER))
         # Unlike Root.install(), the manual's command includes the recommended packages.
         root.run(f"sh {repository.FOLDER}/install systole -y -q")
         write_disk(root, self.disk("node"))
+
+
+@functools.cache
+def signed_repository(*builds: pathlib.Path) -> pathlib.Path:
+    """A temporary repository with the packages in these folders. All images of one run get the same one."""
+    home = pathlib.Path(tempfile.mkdtemp())
+    atexit.register(shutil.rmtree, home)
+    repository.publish(home / "repository", home, *(f"debian{DEBIAN}={each}" for each in builds))
+    return home / "repository"
 
 
 def prepare_apt(root: roots.Root) -> None:

@@ -49,10 +49,12 @@ def main() -> None:
         sys.exit("run.py: the guests need root, for their disks and their network")
     began = time.monotonic()
     cluster = MixedCluster("arm64", roots.work_folder(arguments.work, image.DEBIAN))
-    for disks, folder in ((cluster.image, arguments.amd64), (cluster.arm_image, arguments.arm64)):
-        packages = sorted(folder.glob("*.deb"))
-        if not packages:
+    packages = []
+    for folder in (arguments.amd64, arguments.arm64):
+        if not any(folder.glob("*.deb")):
             sys.exit(f"run.py: no packages in {folder}: ./dev package builds them")
+        packages += sorted(folder.glob("*.deb"))
+    for disks in (cluster.image, cluster.arm_image):
         disks.install(packages)
     report("The disks are ready", began)
     with cluster, cluster.logs_on_failure(arguments.logs):
