@@ -116,7 +116,7 @@ class Cluster(labs.Lab):
         on_each(self.guests, Guest.set_clock)
         self.wait_until_ready()
 
-    def roles(self, directory: str = "/srv/mail") -> tuple[Guest, Guest]:
+    def roles(self, directory: str = "/var/spool/cyrus") -> tuple[Guest, Guest]:
         """The node whose kernel has mounted a mirror's directory, and the other node."""
         holders = [node for node in self.nodes if f" {directory} " in node.ask("cat", "/proc/mounts")]
         if len(holders) != 1:

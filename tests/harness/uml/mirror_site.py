@@ -51,7 +51,7 @@ class Mirror:
 
 DB = Mirror("db", 0, "/dev/sdb", "/var/lib/postgresql", "10.99.0.100", "postgresql@15-main")
 SECOND = Mirror("second", 1, "/dev/sdc", "/srv/second", "10.99.0.101", "postgresql@15-second")
-MAIL = Mirror("mail", 1, "/dev/sdc", "/srv/mail", "10.99.0.101", "cyrus-imapd")
+MAIL = Mirror("mail", 1, "/dev/sdc", "/var/spool/cyrus", "10.99.0.101", "cyrus-imapd")
 
 # The log of PostgreSQL must fit the small disk.
 CONFIGURE = f"""

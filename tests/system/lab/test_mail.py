@@ -11,7 +11,9 @@ from tests.system.lab import write_log
 
 NAMES = {"10.99.0.1": "192.0.2.11", "10.99.0.2": "192.0.2.12", "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100"}
 # Only this command sees the mount.
-READ_MAILBOX = """unshare --mount sh -ec 'mount -t ext4 -o loop {} /srv/mail; /usr/lib/cyrus/bin/mbexamine user.office 2>&1'"""
+READ_MAILBOX = """unshare --mount sh -ec 'mount -t ext4 -o loop {} /var/spool/cyrus
+    mount --bind /var/spool/cyrus/systole_directories/var-lib-cyrus /var/lib/cyrus
+    /usr/lib/cyrus/bin/mbexamine user.office 2>&1'"""
 
 
 class Mail(service_machines.ServiceTest):
