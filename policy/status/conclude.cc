@@ -78,11 +78,12 @@ bool is_connection_of_stopped_node(HistoryEntry& entry) {
 void restart_container(HistoryEntry& entry, bool active) {
   Resource& rsc = entry.resource();
   fail(rsc);
-  if (rsc.launcher) {
+  if (rsc.launcher && is_health_check(rsc)) {
+    entry.status.failed_checks.emplace(entry.id, entry.node);
+  } else if (rsc.launcher) {
     // Where a bundle's container runs may not be known yet; the actions stage stops it everywhere.
-    entry.status.demands.push_back({Demand::Kind::kStop,
-                                    restarted_for(entry.status, entry.id, entry.node), entry.node,
-                                    "stop", 0, "container"});
+    entry.status.demands.push_back(
+        {Demand::Kind::kStop, *rsc.launcher, entry.node, "stop", 0, "container"});
   } else if (active) {
     demand(entry, Demand::Kind::kStop, entry.id, "stop");
   }

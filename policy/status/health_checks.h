@@ -17,13 +17,8 @@ inline bool is_health_check(const Resource& resource) {
 /// to keep up to date.
 std::optional<RscId> first_checked_program(const Status& status, RscId check);
 
-/// What restarts after a failure of a resource that has a launcher. That is the launcher, except
-/// after the first failure of a check on the node. Then it is only the last program before the
-/// check, so that a web server restarts before its database does.
-RscId restarted_for(const Status& status, RscId failed, NodeId node);
-
-/// A failed check stops before its container, and that stop ends its failure. A plan that is made
-/// between the two stops must still restart the container. Call this after reading all histories.
-void keep_restarts_of_checked_services(Status& status);
+/// Each failure of a check restarts its service once, and only on the node where it has failed.
+/// That also holds if the check has stopped since. Call this after reading all histories.
+void restart_checked_services(Status& status);
 
 }  // namespace systole::policy

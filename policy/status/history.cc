@@ -214,7 +214,7 @@ Status read_status(const model::Snapshot& snapshot, Reasons reasons, FailCountId
   read_resources(status);
   read_node_states(status);
   read_histories(status);
-  keep_restarts_of_checked_services(status);
+  restart_checked_services(status);
   return status;
 }
 

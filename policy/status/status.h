@@ -225,6 +225,7 @@ struct Status {
   ScoreLedger ledger;
   Remarks remarks;
   std::vector<Demand> demands;
+  std::set<std::pair<RscId, NodeId>> failed_checks;  ///< their failures call for a restart
   std::vector<NodeId> fence_order;  ///< nodes in the order in which fencing was asked for
   std::vector<FailedOperation> failures;
   FailCountIds kept_failures;  ///< these neither expire nor fade
