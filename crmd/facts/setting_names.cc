@@ -40,7 +40,8 @@ const Names& resource_meta_names() {
   static const Names kNames = names_in(
       "allow-migrate allow-unhealthy-nodes clone-max clone-min clone-node-max collocated container "
       "container-attribute-target critical description event-driven failure-timeout "
-      "failure-policy fence-answer-time fence-login-budget fence-power-off-time fence-sessions "
+      "fails-alone failure-policy fence-answer-time fence-login-budget fence-power-off-time "
+      "fence-sessions "
       "globally-unique interleave "
       "is-managed maintenance master-max master-node-max migration-threshold multiple-active "
       "notify optional ordered priority promotable promoted-max promoted-node-max provides "

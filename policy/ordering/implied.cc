@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/ordering/orderer.h"
+#include "policy/status/group_members.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -90,9 +91,11 @@ void Orderer::imply_group(RscId id) {
   store(id, Task::kStop, id, Task::kStopped, kUnrunnableBlocks);
   store(id, Task::kStopped, id, Task::kStart, kOrder);
   store(id, Task::kStart, id, Task::kRunning, kUnrunnableBlocks);
-  std::optional<RscId> previous;
   std::optional<RscId> last_active;
-  for (const RscId member : group.children) {
+  for (std::size_t position = 0; position < group.children.size(); ++position) {
+    const RscId member = group.children[position];
+    const std::size_t needed = position == 0 ? 0 : needed_member(status_, group, position);
+    const auto previous = position == 0 ? std::nullopt : std::optional(group.children[needed]);
     imply_orders(member);
     // The group's start is required as soon as one member's is, so it must not imply the others'.
     // A group inherits ordered=false from a clone that has this default written out.
@@ -120,6 +123,10 @@ void Orderer::imply_group(RscId id) {
               kFirstImpliesThen | kUnrunnableBlocks);
         store(member, Task::kDemote, *previous, Task::kDemote, kOrder);
       }
+      for (std::size_t between = needed + 1; between < position; ++between) {
+        store(group.children[between], Task::kStart, member, Task::kStart, kOrder);
+        store(member, Task::kStop, group.children[between], Task::kStop, kOrder);
+      }
       const bool gap = !here.active_on.empty() && before.active_on.empty();
       if (gap) {
         store(member, Task::kStop, *previous, Task::kStart, kThenImpliesFirst | kUnrunnableBlocks);
@@ -127,7 +134,6 @@ void Orderer::imply_group(RscId id) {
       }
     }
     if (!status_.resource(member).active_on.empty()) last_active = member;
-    previous = member;
   }
 }
 

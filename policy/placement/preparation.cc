@@ -5,6 +5,7 @@
 
 #include "policy/placement/placer.h"
 #include "policy/status/fail_counts.h"
+#include "policy/status/group_members.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
 
@@ -235,7 +236,7 @@ void Placer::add_implied_constraints() {
         Colocation colocation;
         colocation.id = "#group-members";
         colocation.dependent = rsc.children[m];
-        colocation.primary = rsc.children[m - 1];
+        colocation.primary = rsc.children[needed_member(status_, rsc, m)];
         colocation.score = base::Score::infinity();
         colocation.influence = status_.resource(rsc.children[m]).critical;
         colocation.configured = false;

@@ -5,6 +5,7 @@
 #include "lib/model/agent_traits.h"
 #include "policy/placement/references.h"
 #include "policy/status/fail_counts.h"
+#include "policy/status/group_members.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -22,8 +23,10 @@ bool has_working_program(const Status& status, RscId service, const std::set<Rsc
   bool found = false;
   bool follows_broken = false;
   for_each_primitive(status, service, [&](RscId id) {
-    follows_broken = broken.contains(id) || (follows_broken && status.resource(service).is_group());
-    found = found || (!follows_broken && !is_support(status.resource(id)) && works(status, id));
+    follows_broken = (broken.contains(id) && !fails_alone(status.resource(id))) ||
+                     (follows_broken && status.resource(service).is_group());
+    found = found || (!follows_broken && !broken.contains(id) && !is_support(status.resource(id)) &&
+                      works(status, id));
   });
   return found;
 }

@@ -1,6 +1,9 @@
 // --unit: a unit of systemd.
 
 #include <algorithm>
+#include <optional>
+#include <span>
+#include <utility>
 
 #include "crmd/admin/machines/managed_units.h"
 #include "crmd/admin/machines/unit_containers.h"
@@ -10,6 +13,7 @@
 #include "crmd/survey/conditions/unit_list.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
+#include "lib/model/fails_alone.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::services {
@@ -34,6 +38,38 @@ void raise_timeout(const machines::Unit& unit, std::string_view operation,
     if (action.name != operation) continue;
     action.timeout = std::max(action.timeout, unit.needed_timeout(action.name));
   }
+}
+
+/// A unit fails alone if it has later units, and systemd knows of none that needs it. A choice of
+/// the administrator stays, unless the service gets a unit that needs this one.
+void decide_on_failing_alone(const Completion& completion, Member& member) {
+  std::vector<std::string> later;
+  bool has_new_unit = member.is_new;
+  const std::vector<Member>& members = completion.after.members;
+  for (const Member& each :
+       std::span(&std::as_const(member) + 1, members.data() + members.size())) {
+    if (each.agent.standard != "systemd") continue;
+    later.push_back(ocf::unit_name(each.agent.type));
+    has_new_unit = has_new_unit || each.is_new;
+  }
+  const std::string name = ocf::unit_name(member.agent.type);
+  if (later.empty() || !has_new_unit || !name.ends_with(ocf::kServiceSuffix)) return;
+  std::optional<bool> is_needed;
+  completion.nodes.ask([&](machines::Machine& node) {
+    machines::UnitSurvey survey(node, {});
+    const auto names = survey.show(name).related("Id Names");
+    // Such a unit may mount or prepare something.
+    is_needed = is_needed.value_or(false) || survey.show(name).value("Type") == "oneshot";
+    for (const std::string& each : later) {
+      for (const std::string& required :
+           survey.show(each).related("Requires Requisite BindsTo PartOf"))
+        is_needed = *is_needed || names.contains(required);
+    }
+    return base::Result<void>();
+  });
+  const std::string key(model::kFailsAlone);
+  if (is_needed == true) member.meta.erase(key);
+  if (is_needed == false) member.meta.emplace(key, "true");
 }
 
 /// A unit can have several names, such as mysql and mariadb.
@@ -175,6 +211,7 @@ class UnitKind final : public Kind {
   }
 
   base::Result<void> complete(const Completion& completion, Member& member) const override {
+    decide_on_failing_alone(completion, member);
     if (!member.is_new) return {};
     const std::string name = ocf::unit_name(member.agent.type);
     if (observer::is_needed_by_cluster(name)) return {base::Errc::kUsage, refusal_of_needed(name)};
