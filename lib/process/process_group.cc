@@ -84,6 +84,10 @@ std::vector<Survivor> session_members(pid_t session) {
   return live_processes([session](const Stat& stat) { return stat.session == session; });
 }
 
+std::vector<Survivor> processes_named(std::string_view name) {
+  return live_processes([name](const Stat& stat) { return stat.process.name == name; });
+}
+
 std::string memory_layout(pid_t pid) {
   const std::optional<Stat> stat = read_stat(pid);
   return stat ? stat->layout : std::string();

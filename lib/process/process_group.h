@@ -3,6 +3,7 @@
 #include <sys/types.h>
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "lib/process/command.h"
@@ -14,6 +15,9 @@ std::vector<Survivor> group_members(pid_t group);
 
 /// The live processes of session `session`, from /proc.
 std::vector<Survivor> session_members(pid_t session);
+
+/// The live processes whose program has this name.
+std::vector<Survivor> processes_named(std::string_view name);
 
 /// The addresses of a process's code and stack, as an opaque text; empty if they cannot be read.
 /// The kernel chooses them at random for each execution, and a fork inherits them. They therefore

@@ -1,6 +1,7 @@
 #include "agents/executor/shell/unit_pauses.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,8 +11,11 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/model/start_condition.h"
+#include "lib/process/boot_clock.h"
 #include "lib/process/file.h"
 #include "lib/process/fresh_marker.h"
+#include "lib/process/process_group.h"
+#include "lib/process/start_time.h"
 #include "lib/process/unique_fd.h"
 
 namespace systole::executor {
@@ -35,6 +39,31 @@ std::optional<pid_t> lock_holder(const std::string& path) {
   if (!file || fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type == F_UNLCK)
     return std::nullopt;
   return lock.l_pid;
+}
+
+/// Nothing if there is no such process.
+std::optional<std::chrono::milliseconds> start_since_boot(pid_t pid) {
+  return base::parse_integer<std::int64_t>(process::start_time_of(pid)).transform([](auto ticks) {
+    return std::chrono::milliseconds(ticks * 1000 / sysconf(_SC_CLK_TCK));
+  });
+}
+
+/// The leaders of the process groups that are waiting for a stop, with their starts. A command that
+/// a person has typed leads a group of its own, and so ends with the stop.
+std::map<pid_t, std::chrono::milliseconds> find_stopping_scripts(std::string_view program) {
+  using namespace std::string_view_literals;
+  std::map<pid_t, std::chrono::milliseconds> scripts;
+  for (const process::Survivor& each : process::processes_named(program)) {
+    const std::string path = base::cat("/proc/", each.pid, "/cmdline");
+    struct stat status {};
+    if (stat(path.c_str(), &status) != 0 || status.st_uid != geteuid() ||
+        !process::read_file(path).value_or("").contains("\0stop\0"sv))
+      continue;
+    const pid_t leader = getpgid(each.pid);
+    if (const auto start = leader > 1 ? start_since_boot(leader) : std::nullopt)
+      scripts.emplace(leader, *start);
+  }
+  return scripts;
 }
 
 }  // namespace
@@ -76,7 +105,15 @@ bool UnitPauses::are_packages_changing() const {
   return is_locked && Clock::now() - last_package_work_ <= settings_.grace;
 }
 
+bool UnitPauses::has_running_script(const Pause& pause) const {
+  return std::ranges::any_of(pause.scripts, [this](const auto& each) {
+    return start_since_boot(each.first) == each.second &&
+           process::time_since_boot() - each.second < settings_.longest_script;
+  });
+}
+
 bool UnitPauses::is_due(const Pause& pause) const {
+  if (pause.activity == Activity::kStopped && has_running_script(pause)) return false;
   const Clock::time_point now = Clock::now();
   if (now - (pause.is_resumed ? pause.changed : pause.begun) >= settings_.longest) return true;
   return pause.activity == Activity::kStopped && now - pause.changed >= settings_.grace &&
@@ -97,9 +134,11 @@ void UnitPauses::forget(const std::string& unit) {
 }
 
 void UnitPauses::begin(const std::string& name, Unit& unit) {
+  // This comes first, because the caller is gone when the stop has ended.
+  unit.pause = Pause{.scripts = find_stopping_scripts(settings_.stop_program)};
+  if (are_packages_changing()) unit.pause->scripts.clear();
   base::log(base::LogLevel::kNotice, name,
             " is being stopped outside of the cluster; this counts as a pause");
-  unit.pause = Pause();
   if (mkdir(settings_.folder.c_str(), 0755) == 0) chmod(settings_.folder.c_str(), 0755);
   process::renew_marker(marker(name));
   if (mkdir(settings_.wants_folder.c_str(), 0755) == 0) chmod(settings_.wants_folder.c_str(), 0755);
@@ -133,6 +172,9 @@ bool UnitPauses::note_state(const std::string& name, std::string_view state, boo
   const Activity before = std::exchange(unit.pause->activity, activity);
   if (before == activity) return true;
   unit.pause->changed = Clock::now();
+  // The script has begun the start, which gets its own time.
+  if (activity == Activity::kStarting && !std::exchange(unit.pause->scripts, {}).empty())
+    unit.pause->begun = unit.pause->changed;
   // The start has failed. In the middle of an upgrade, a later one may still work.
   if (before == Activity::kStarting && (unit.pause->is_resumed || !are_packages_changing()))
     end(name, unit);

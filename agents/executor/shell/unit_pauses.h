@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -30,6 +32,11 @@ struct PauseSettings {
   /// How long a unit stays stopped while no package manager works.
   std::chrono::milliseconds grace{15'000};
   std::chrono::milliseconds longest = std::chrono::minutes(15);
+  /// A script that has stopped a unit, as for a cold backup, keeps it stopped until the script ends
+  /// or has this age.
+  std::chrono::milliseconds longest_script = std::chrono::hours(6);
+  /// The name of the program with which scripts do that.
+  std::string stop_program{"systemctl"};
   std::chrono::milliseconds review_interval{500};
 };
 
@@ -67,6 +74,8 @@ class UnitPauses {
     Activity activity = Activity::kStopped;
     bool is_resumed = false;
     bool is_announced = false;  ///< `due_` has been called
+    std::map<pid_t, std::chrono::milliseconds>
+        scripts{};  ///< that may have asked, with their starts
   };
   struct Unit {
     bool is_active = false;  ///< and not reloading, which is a job too
@@ -79,6 +88,7 @@ class UnitPauses {
   void unmark(const std::string& unit) const;
   bool is_left_to_people(const std::string& unit) const;
   bool are_packages_changing() const;
+  bool has_running_script(const Pause& pause) const;
   bool is_due(const Pause& pause) const;
   void begin(const std::string& name, Unit& unit);
   void end(const std::string& name, Unit& unit);

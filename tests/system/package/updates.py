@@ -104,12 +104,15 @@ def stopped_docker(site: rack.Rack) -> None:
 
 
 def by_hand(site: rack.Rack) -> None:
-    """A log rotation and a forgotten stop are no failures. The status does not hide the pause."""
+    """A log rotation, a forgotten stop and a cold backup are no failures. The status does not hide the pause."""
     first, second = site.nodes
     before = operations(first)
     first.run("systemctl stop nginx && sleep 2 && ! systemctl is-active nginx && systemctl start nginx && systemctl stop nginx")
     await_status(second, "is still starting on node1")
     machines.wait_until(lambda: first.main_pid("nginx"), 120, "the end of the pause")
+    await_health(first)
+    first.run(f"setsid --wait sh -ec 'systemctl stop {database(first)}; sleep 25; pgrep -x postgres && exit 1; "
+              f"systemctl start {database(first)}'", timeout=120)
     await_health(first)
     scenarios.expect(operations(first), before, "the cluster's operations")
 

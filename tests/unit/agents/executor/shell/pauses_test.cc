@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 #include "agents/executor/shell/paused_checks.h"
 #include "agents/executor/shell/systemd_units.h"
 #include "lib/process/marker.h"
+#include "lib/process/process_group.h"
 #include "lib/process/unique_fd.h"
 #include "tests/unit/agents/executor/shell/fake_systemd.h"
 
@@ -44,6 +46,7 @@ class PauseTest : public testing::Test {
                                    .package_locks = {folder_ + "/lock"},
                                    .grace = grace,
                                    .longest = longest,
+                                   .stop_program = "stopper",
                                    .review_interval = 1ms}});
     units_->set_unit_down_handler([this](const std::string&) { ++reports_; });
     ASSERT_EQ(run(), ExitCode::kOk);
@@ -138,6 +141,26 @@ TEST_F(PauseTest, TheUnitStartsAgain_WhenThePackageManagerHasFinished) {
   EXPECT_EQ(starts(), 0);
   lock = process::UniqueFd();
   EXPECT_TRUE(loop_.run_until([this] { return reports_ == 1; }, 10s));
+  EXPECT_EQ(run(), ExitCode::kOk);
+  EXPECT_EQ(starts(), 1);
+}
+
+TEST_F(PauseTest, TheUnitStaysStopped_UntilTheScriptThatStoppedItHasEnded) {
+  begin(0ms, true, 0ms);
+  std::filesystem::create_symlink("/bin/sh", folder_ + "/stopper");
+  // Each read waits for this test.
+  const std::string command =
+      "exec setsid sh -c '" + folder_ + "/stopper -c \"read line\" stop web; read line'";
+  FILE* script = popen(command.c_str(), "w");
+  const auto is_stopping = [] { return !process::processes_named("stopper").empty(); };
+  while (!is_stopping()) usleep(1000);
+  stop_on_request();
+  EXPECT_EQ(run(), ExitCode::kOk);
+  ASSERT_EQ(write(fileno(script), "\n", 1), 1);
+  while (is_stopping()) usleep(1000);
+  EXPECT_EQ(run(), ExitCode::kOk);
+  EXPECT_EQ(starts(), 0);
+  pclose(script);
   EXPECT_EQ(run(), ExitCode::kOk);
   EXPECT_EQ(starts(), 1);
 }
