@@ -205,6 +205,8 @@ Result<bool> Application::run_steps(Plan& plan, machines::Runner* runner) {
       return !step.question.empty() && (call_.has(kYes) || !confirm(step.question));
     });
   }
+  // The change is in effect by then, and needs as many of these steps as succeed.
+  for (machines::Step& step : plan.steps[Phase::kAfterCommit]) step.take_back = nullptr;
   Result<bool> goes_on = true;
   machines::Steps& last = plan.steps[Phase::kCommit];
   last.push_back({.description = plan.changes.empty() ? "" : "Changing the configuration.",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "crmd/admin/services/settings_copy.h"
 #include "crmd/observer/jobs/core/attribution.h"
 #include "crmd/observer/jobs/core/gate_text.h"
 #include "crmd/observer/jobs/core/job_files.h"
@@ -168,9 +169,11 @@ machines::Steps JobCopy::folder_steps(const JobCopy& model,
     if (!folder) continue;
     machines::Machine* node = node_;
     steps.push_back({.description = base::cat("Creating ", path, " on ", node->name(), "."),
+                     // A folder without its owner arrives later, or the status reports the account.
                      .is_done =
-                         [node, path] {
-                           return node->execute({{"test", "-e", path}}).ok();
+                         [node, folder] {
+                           return node->execute({{"test", "-e", folder->path}}).ok() ||
+                                  !KnownAccounts(*node).can_own(*folder);
                          },
                      .run = [node, folder] { return node->write(*folder, ""); },
                      .take_back =
