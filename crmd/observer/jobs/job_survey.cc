@@ -46,10 +46,38 @@ void add_owner(const std::string& path, std::set<std::string>& users) {
   if (const passwd* account = getpwuid(status.st_uid)) users.insert(account->pw_name);
 }
 
+/// Clients of databases and of remote storage read these without being told.
+constexpr std::string_view kCredentials =
+    ".aws/config .aws/credentials .config/rclone/rclone.conf .msmtprc .my.cnf .mylogin.cnf .netrc "
+    ".pg_service.conf .pgpass .s3cfg";
+
+std::set<std::string> homes_of(const JobFacts& job) {
+  std::set<std::string> homes;
+  for (const std::string& user : job.users.empty() ? std::set<std::string>{""} : job.users) {
+    if (const passwd* account = getpwnam(user.empty() ? "root" : user.c_str()))
+      homes.insert(account->pw_dir);
+  }
+  return homes;
+}
+
+void add_paths(std::string_view text, const std::set<std::string>& homes, JobFacts& job) {
+  job.paths.merge(paths_in_text(text));
+  for (const std::string& home : homes) job.paths.merge(relative_paths_in_text(text, home));
+}
+
 void add_called_scripts(JobFacts& job) {
-  for (const std::string& path : paths_in_text(job.text)) {
+  const std::set<std::string> homes = homes_of(job);
+  add_paths(job.text, homes, job);
+  for (const std::string& path : auto(job.paths)) {
     if (lies_in_any(path, "/bin /sbin /usr/bin /usr/sbin /usr/lib /usr/share")) continue;
-    if (const std::string text = small_text(path); text.starts_with("#!")) job.text += "\n" + text;
+    const std::string text = small_text(path);
+    if (!text.starts_with("#!")) continue;
+    job.text += "\n" + text;
+    add_paths(text, homes, job);
+  }
+  for (const std::string& home : homes) {
+    for (const std::string_view name : base::split(kCredentials, " "))
+      job.paths.insert(normal_path(base::cat(home, "/", name)));
   }
 }
 
@@ -113,14 +141,20 @@ std::set<std::string> JobSurvey::list() {
   for (const std::string& path : paths) jobs.insert(job_of_file(path));
   for (const std::string& path : entries_of("/etc/systemd/system/timers.target.wants"))
     jobs.emplace(name_of(path));
+  jobs.merge(active_timers());
+  std::erase_if(jobs, [](const std::string& each) { return !form_of_job(each); });
+  return jobs;
+}
+
+std::set<std::string> JobSurvey::active_timers() {
+  std::set<std::string> timers;
   const std::string active = queries_
                                  .ask({{"systemctl", "list-units", "--type=timer", "--state=active",
                                         "--plain", "--no-legend", "--full"}})
                                  .value_or("");
   for (const std::string_view line : base::split(active, "\n"))
-    jobs.emplace(line.substr(0, line.find(' ')));
-  std::erase_if(jobs, [](const std::string& each) { return !form_of_job(each); });
-  return jobs;
+    timers.emplace(line.substr(0, line.find(' ')));
+  return timers;
 }
 
 bool JobSurvey::is_cron_stopped() {
@@ -197,6 +231,7 @@ JobFacts JobSurvey::examine(const std::string& job) {
   facts.is_packaged = !package.empty();
   if (facts.is_packaged) {
     add_own_folders(package, facts);
+    facts.paths = paths_in_text(facts.text);
   } else {
     add_called_scripts(facts);
   }

@@ -15,6 +15,7 @@ class JobSurvey {
  public:
   /// The names of the files of cron, and of the timers that run or are enabled.
   std::set<std::string> list();
+  std::set<std::string> active_timers();
   /// Its text is empty if it runs nothing, or cannot be a job of a service.
   JobFacts examine(const std::string& job);
   ServiceMarks marks_of(std::string name, const std::vector<std::string>& units,

@@ -18,6 +18,7 @@
 #include "crmd/observer/jobs/job_survey.h"
 #include "crmd/survey/core/gap.h"
 #include "crmd/survey/core/paths.h"
+#include "crmd/survey/node/contents.h"
 #include "crmd/survey/node/disk.h"
 #include "lib/base/log.h"
 #include "lib/base/shell_quote.h"
@@ -133,7 +134,7 @@ class Jobs::Keeper {
   /// Empty for a job that has a service, or that cannot get one.
   std::optional<JobFacts> free_job(const std::string& job);
   void add_failures(model::ReadinessFindings& findings);
-  /// The jobs of cron that would not run on this node.
+  /// The jobs that would not run on this node.
   void add_obstacles(model::ReadinessFindings& findings);
   model::ReadinessFinding unassigned(const JobFacts& job, const std::vector<ServiceMarks>& marks);
 
@@ -347,9 +348,19 @@ void Jobs::Keeper::add_failures(model::ReadinessFindings& findings) {
 void Jobs::Keeper::add_obstacles(model::ReadinessFindings& findings) {
   const std::string rule(model::readiness_rule::kJobFailed);
   const std::string& node = assignments_.node_name();
+  const std::set<std::string> timers = survey_.active_timers();
   bool needs_cron = false;
   for (const auto& [job, service] : assignments_.jobs()) {
-    if (form_of_job(job) == JobForm::kTimer) continue;
+    if (form_of_job(job) == JobForm::kTimer) {
+      // An empty list means that systemd does not answer, or is shutting down.
+      if (!timers.empty() && !timers.contains(job)) {
+        findings.push_back({rule, job + ":stopped",
+                            cat("The job ", job, " of ", service, " cannot run on ", node,
+                                ", because that timer is not active there"),
+                            "systemctl enable --now " + base::shell_quote(job), node});
+      }
+      continue;
+    }
     needs_cron = true;
     const std::string content = form_of_job(job) == JobForm::kScript ? "" : content_of_job(job);
     const auto is_at_boot = [](std::string_view line) {
@@ -398,16 +409,15 @@ model::ReadinessFinding Jobs::Keeper::unassigned(const JobFacts& job,
 std::set<std::string> Jobs::Keeper::programs() {
   std::set<std::string> paths;
   for (const auto& each : auto(assignments_.jobs())) {
-    for (const std::string& path : paths_in_text(survey_.examine(each.first).text)) {
+    for (const std::string& path : survey_.examine(each.first).paths) {
       const bool is_private = lies_in(path, "/root") || !home_of(path).empty();
       struct stat status {};
       if (!is_private || Disk({}).resolve(path).place != Disk::Place::kOwn ||
           lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode))
         continue;
-      const std::string_view ending =
-          std::string_view(path).substr(std::min(path.rfind('.'), path.size()));
-      if ((status.st_mode & S_IXUSR) != 0 ||
-          std::ranges::contains(base::split(".cnf .conf .env .php .pl .py .sh", " "), ending))
+      // A large file is a result of the job. The nodes log in to each other with their own keys.
+      if (((status.st_mode & S_IXUSR) != 0 || status.st_size <= kLargestSettings) &&
+          !path.starts_with("/root/.ssh/id_") && !path.starts_with("/root/.ssh/known_hosts"))
         paths.insert(path);
     }
   }

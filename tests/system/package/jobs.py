@@ -10,15 +10,16 @@ from tests.system.package.cluster_commands import CREATE, FENCE, FORCED
 PACKAGES = "cron logrotate apache2 libapache2-mod-php certbot"
 # All machines share /power. Each run adds the name of its node.
 RECORD = '#!/bin/sh\nhostname >>"/power/runs/$1"\n'
-REPORT = "* * * * * root record report; ls /var/www/html >/var/backups/web/list\n"
+REPORT = "* * * * * root record report; ls /var/www/html /var/backups/kept >/var/backups/web/list\n"
 CRONTAB = "SHELL=/bin/bash\n* * * * * [[ $SHELL = /bin/bash ]] && /usr/local/bin/record table\n"
 MINUTELY = ("report", "table", "tick")
 
 
 def prepare(site: rack.Rack) -> None:
-    """Only the first node has the jobs."""
+    """Only the first node has the jobs, and the owner of one of their folders."""
     first = site.nodes[0]
     first.run("rm -rf /power/runs && install -d -m 777 /power/runs && install -d -o www-data -m 750 /var/backups/web")
+    first.run("useradd --system keeper && install -d -o keeper /var/backups/kept")
     for name in (*MINUTELY, "bill", "edited", "daily"):
         first.run(f"install -m 666 /dev/null /power/runs/{name}")
     for node in site.nodes:
@@ -167,6 +168,22 @@ def findings(site: rack.Rack) -> None:
                        "/usr/lib/systole/systole-job -c true", 1)
 
 
+def private_files(site: rack.Rack) -> None:
+    """The standby gets what a job needs from its user's home, and a stopped timer is reported."""
+    first, second = site.nodes
+    second.run("useradd --create-home ann")
+    files = {"/home/ann/bin/report": "#!/bin/sh\ncat ~/.secret\n", "/home/ann/.secret": "1", "/home/ann/.my.cnf": "2"}
+    for path, text in files.items():
+        second.put(path, text)
+    second.run("chmod +x /home/ann/bin/report && echo '0 3 1 1 * $HOME/bin/report' | crontab -u ann -")
+    machines.wait_until(lambda: first.succeeds("id ann"), 200, "the account has followed")
+    second.run(f"systole service change web --job crontab:ann {FORCED}")
+    first.run("systemctl stop tick.timer")
+    first.expect_exit(await_problems(second, "job-failed:tick.timer:stopped")["job-failed:tick.timer:stopped"], 0)
+    await_problems(second)
+    machines.wait_until(lambda: first.succeeds("cat", *files), 200, "the files have followed")
+
+
 def way_back(site: rack.Rack) -> None:
     """One node keeps the jobs, as they were written."""
     first, second = site.nodes
@@ -179,7 +196,7 @@ def way_back(site: rack.Rack) -> None:
     expect_runs(site, "node2")
 
 
-PARTS = (proposal, move, persistent_timer, power_cut, edits, findings, way_back)
+PARTS = (proposal, move, persistent_timer, power_cut, edits, findings, private_files, way_back)
 
 
 def follow_service(lab: scenarios.Lab) -> None:

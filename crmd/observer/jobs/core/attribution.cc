@@ -1,6 +1,7 @@
 #include "crmd/observer/jobs/core/attribution.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
@@ -43,6 +44,25 @@ std::set<std::string> paths_in_text(std::string_view text) {
     if (const auto open = word.find_first_of("$%*?{\\"); open != std::string_view::npos)
       word = word.substr(0, word.rfind('/', open));
     if (word.size() > 1) paths.insert(normal_path(word));
+  }
+  return paths;
+}
+
+std::set<std::string> relative_paths_in_text(std::string_view text, const std::string& home) {
+  std::set<std::string> paths;
+  std::string folder = home;
+  bool is_folder = false;
+  for (const std::string_view word : words_of_code(text)) {
+    const std::string_view first = word.substr(0, word.find('/'));
+    const bool is_in_home = first == "~" || first == "$HOME" || first == "${HOME}";
+    const std::string path = is_in_home      ? base::cat(home, word.substr(first.size()))
+                             : first.empty() ? std::string(word)
+                                             : base::cat(folder, "/", word);
+    if (std::exchange(is_folder, word == "cd")) {
+      folder = path;
+    } else if (!first.empty() && word.find_first_of("/.") != std::string_view::npos) {
+      paths.insert(normal_path(path));
+    }
   }
   return paths;
 }

@@ -11,8 +11,9 @@ namespace systole::observer {
 struct JobFacts {
   std::string name;
   std::set<std::string> users{};
-  std::string text{};        ///< its commands, and the local scripts that they call
-  bool is_packaged = false;  ///< it is as a package has shipped it
+  std::string text{};             ///< its commands, and the local scripts that they call
+  std::set<std::string> paths{};  ///< of the files that it may use
+  bool is_packaged = false;       ///< it is as a package has shipped it
   bool is_gated = false;
   /// Of a packaged job: the folders in /etc that only its package has, and the text of the files
   /// in them that the package has not shipped.
@@ -37,5 +38,9 @@ std::string reason_to_attribute(const JobFacts& job, const ServiceMarks& service
 /// The absolute paths in a script or a settings file, without comments. Each ends before the first
 /// part that has a variable or a pattern.
 std::set<std::string> paths_in_text(std::string_view text);
+
+/// The paths that a script names relative to its user's home, or to a folder after `cd`. Any word
+/// with a slash or a dot counts, so many of them do not exist.
+std::set<std::string> relative_paths_in_text(std::string_view text, const std::string& home);
 
 }  // namespace systole::observer

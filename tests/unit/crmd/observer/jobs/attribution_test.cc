@@ -35,6 +35,13 @@ TEST(JobAttribution, TakesAPackagesJobOnlyForWhatItMaintains) {
   EXPECT_EQ(reason_for(job), "its settings name /var/www/shop");
 }
 
+TEST(JobAttribution, RelativePathsBeginAtHome_OrAfterCd) {
+  EXPECT_THAT(
+      relative_paths_in_text(
+          "$HOME/a; ${HOME}/b ~/c; bin/d /e; cd ~/app && ./f; cd /srv/x; python3 g.py", "/h"),
+      testing::ElementsAre("/h/a", "/h/app/f", "/h/b", "/h/bin/d", "/h/c", "/srv/x/g.py"));
+}
+
 TEST(JobAttribution, PathsEndBeforeAVariable) {
   EXPECT_THAT(paths_in_text("a >/var/backups/pg/$(date).sql; D=/srv/x/ curl http://h/p"),
               testing::ElementsAre("/srv/x", "/var/backups/pg"));
