@@ -91,6 +91,18 @@ bool machine_sshd_names(const std::vector<std::string>& mounts) {
                              [&](const std::string& each) { return lies_in_any(each, mounts); });
 }
 
+/// Whether programs such as git or borg log in to an account that owns data of the service. A
+/// person with an ordinary shell is more likely an administrator.
+bool has_ssh_clients(Survey& survey, const Inventory& needs) {
+  return std::ranges::any_of(std::views::values(needs.users), [&](const User& user) {
+    if (user.id.empty() || user.id == "0") return false;
+    const Disk::Resolved file = survey.disk().resolve(user.home + "/.ssh/authorized_keys");
+    const std::string keys = file.is_readable() ? read_text(file.path) : "";
+    return user.shell.ends_with("/git-shell") || keys.contains("command=\"") ||
+           (!user.is_person && !keys.empty());
+  });
+}
+
 /// Whether a member is an sshd that has no host keys of its own.
 bool borrows_machine_keys(Survey& survey, const Unit& unit) {
   const std::string command = unit.value("ExecStart");
@@ -119,14 +131,19 @@ class ServerSearch {
 
   void run(const std::set<ino_t>& own_sockets) {
     const std::vector<std::string> mounts = service_.names_of(Member::Kind::kMount);
-    const bool has_sftp = !has_program_ && !mounts.empty() && machine_sshd_names(mounts);
+    const auto is_sshd = [&](const std::string& unit) {
+      return calls(survey_.unit(unit).value("ExecStart"), "sshd");
+    };
+    const bool uses_sshd = !mounts.empty() &&
+                           std::ranges::none_of(service_.names_of(Member::Kind::kUnit), is_sshd) &&
+                           (machine_sshd_names(mounts) || has_ssh_clients(survey_, needs_));
     for (const std::string& address : addresses_) {
       for (const auto& [socket, listener] : survey_.listeners()) {
         if (!listener.port.ends_with("/tcp") || !listener.covers(address)) continue;
         if (own_sockets.contains(socket)) {
           examine_member(socket, {listener.port, address});
         } else if (is_for_clients(listener, address) ||
-                   (has_sftp && is_machine_sshd(owner_of(holder_of(socket)).value_or("")))) {
+                   (uses_sshd && is_machine_sshd(owner_of(holder_of(socket)).value_or("")))) {
           examine_stranger(holder_of(socket), {listener.port, address});
         }
       }

@@ -136,7 +136,19 @@ def sftp(site: rack.Rack) -> None:
     remove(first, "sftp")
 
 
-PARTS = (plain_servers, uploads, container, second_database, sftp)
+def git(site: rack.Rack) -> None:
+    """The machine's sshd is a finding beside other programs too, if an account for git owns data."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.run("useradd --system --uid 701 --no-user-group --shell /usr/bin/git-shell git")
+    add_unit(site, "idle.service", "[Service]\nExecStart=/bin/sleep infinity\n")
+    first.run(f"{ADD} code {engines.MOUNT} --address {ADDRESS} --unit idle --prefer node1")
+    first.run(f"install -d -o git {engines.MOUNT.split(',')[1]}/shop.git && systole restart code {FORCED}")
+    scenarios.expect(findings(first, "foreign-process"), "foreign-process:sshd", "the findings")
+    remove(first, "code")
+
+
+PARTS = (plain_servers, uploads, container, second_database, sftp, git)
 
 
 def prepare(root: roots.Root) -> None:
