@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -101,12 +102,6 @@ void Accounts::list_all(const Digester& digest, PasswordRecords& passwords,
 }
 
 void keep_needed_accounts(const AccountUse& use, Inventory& inventory) {
-  std::erase_if(inventory.groups, [&](const auto& each) {
-    return !has_id(use.owning_groups, each.second) && !has_id(use.process_groups, each.second);
-  });
-  for (auto& each : inventory.groups) {
-    if (!has_id(use.owning_groups, each.second)) each.second.clear();
-  }
   std::erase_if(inventory.users, [&](const auto& each) {
     return !has_id(use.owning_users, each.second.id) && !has_id(use.process_users, each.second.id);
   });
@@ -114,6 +109,19 @@ void keep_needed_accounts(const AccountUse& use, Inventory& inventory) {
     User& user = entry.second;
     if (!has_id(use.owning_users, user.id)) user.id.clear();
     if (!use.reads_passwords) user.password = user.password_age = "";
+  }
+  const auto needs_id = [&](const auto& group) {
+    // The next file of such a person belongs to this group.
+    return has_id(use.owning_groups, group.second) ||
+           std::ranges::any_of(std::views::values(inventory.users), [&](const User& each) {
+             return each.is_person && !each.id.empty() && each.group == group.first;
+           });
+  };
+  std::erase_if(inventory.groups, [&](const auto& each) {
+    return !needs_id(each) && !has_id(use.process_groups, each.second);
+  });
+  for (auto& each : inventory.groups) {
+    if (!needs_id(each)) each.second.clear();
   }
 }
 

@@ -178,6 +178,12 @@ TEST_F(StandbyComparison, ComparesTheIdsOfOwners_AndNoOthers) {
               ElementsAre("account-differs:sales b /usr/share/systole/set-id user sales 1000"));
 }
 
+TEST_F(StandbyComparison, GivesAPersonsGroupItsId) {
+  set_accounts({"ann:x:1000:1000\n", "ann:x:1000:\n", ""}, {"root:x:0:0\n", "root:x:0:\n", ""},
+               {.process_users = {0}, .owning_users = {1000}});
+  EXPECT_THAT(findings(), ElementsAre(HasSubstr("set-id group ann 1000 && useradd")));
+}
+
 TEST_F(StandbyComparison, RequiresTheGroupsOfTheProcesses_WithAnyIdAndAnyPeople) {
   set_accounts({"u:x:1000:0\n", "keys:x:110:u\nvault:x:111:\nother:x:112:\n", ""},
                {"u:x:1000:0\n", "keys:x:120:\n", ""},
