@@ -167,10 +167,14 @@ Result<void> review_move(Preview& preview, const change::Subject& subject,
     const auto afterwards = change::predict_removal(preview);
     if (!afterwards) return afterwards.error();
     if (!change::has_arrived(afterwards->after, subject, wanted)) {
-      preview.objections.push_back(cat(subject.top,
-                                       " would move back, because a constraint or the load "
-                                       "outweighs its resource-stickiness",
-                                       advice));
+      const std::string left = "cli-prefer-" + subject.top;
+      const xml::Element constraints = preview.configuration.root().first_child("constraints");
+      preview.objections.push_back(
+          cat(subject.top, " would move back, because ",
+              constraints && constraints.first_child("rsc_location", left)
+                  ? cat("an earlier move has left the constraint ", left,
+                        "; to remove it, run: crm_resource --clear --resource ", subject.top)
+                  : "a constraint or the load outweighs its resource-stickiness" + advice));
     }
   }
   change::object_to_outages(preview);
