@@ -10,8 +10,8 @@
 
 /// How a command uses the observer's comparison. It runs the program as root on the nodes:
 ///
-///   describe  reads a Request, and prints this node's profile of the service
-///   compare   reads a Request with a profile, and prints a model::ReadinessReport with one service
+///   describe  reads one Request on each line, and prints a line with this node's profile for each
+///   compare   the same for requests with a profile; each line is a model::ReadinessReport
 ///   settings  reads one Request on each line, and prints the rows after kSettingsHeading
 ///   refresh   makes this node's daemon look again, and succeeds even if none runs
 ///

@@ -83,6 +83,7 @@ class Timer:
         self.node.run("crm_resource --wait --timeout=900s", check=False, timeout=1000)
         code, *times = json.loads(self.node.run("python3", "-c", STOPWATCH, line, timeout=1000).stdout)
         output = self.node.output("cat /tmp/output")
+        print(f"{name}: {times[0]:.2f} s, {times[1]:.2f} s of processor time", file=sys.stderr, flush=True)
         if code in codes:
             self.times.setdefault(name, []).append(times)
         else:

@@ -1,6 +1,9 @@
 #include "crmd/admin/services/comparison.h"
 
 #include <algorithm>
+#include <array>
+#include <map>
+#include <ranges>
 #include <set>
 
 #include "crmd/admin/machines/corosync_key.h"
@@ -11,12 +14,52 @@
 namespace systole::crmd::services {
 namespace {
 
-machines::Job observer_job(const char* action, observer::Request request,
-                           const machines::Machine& node) {
+/// About one service, for the observer's program on one node.
+struct Question {
+  machines::Machine* node;
+  std::string request;
+  Comparison* result;
+  base::Result<std::string> answer{std::string()};
+};
+
+Question question_for(machines::Machine* node, observer::Request request, Comparison* result) {
+  request.node = node->name();
+  return {node, observer::to_text(request), result};
+}
+
+/// Starts one process on each node, all at once. It answers each line with a line.
+void ask_observers(const char* action, std::vector<Question>& questions) {
   // It may read thousands of files from a busy disk.
   constexpr std::chrono::minutes kTimeout{5};
-  request.node = node.name();
-  return {{observer::program_path(), action}, observer::to_text(request), kTimeout};
+  struct Batch {
+    std::vector<Question*> questions{};
+    machines::Job job{};
+    base::Result<void> begun{};
+  };
+  std::map<std::string, Batch> batches;
+  for (Question& each : questions) {
+    Batch& batch = batches[each.node->name()];
+    batch.job.input += (batch.questions.empty() ? "" : "\n") + each.request;
+    batch.questions.push_back(&each);
+  }
+  for (Batch& batch : std::views::values(batches)) {
+    batch.job.argv = {observer::program_path(), action};
+    batch.job.timeout = kTimeout;
+    batch.begun = batch.questions.front()->node->begin(batch.job);
+  }
+  for (const Batch& batch : std::views::values(batches)) {
+    machines::Machine& node = *batch.questions.front()->node;
+    base::Result<std::string> output =
+        batch.begun ? node.output_of(batch.job, node.finish(batch.job)) : batch.begun.error();
+    const std::string text = output.value_or("");
+    const std::vector<std::string_view> lines = base::split(text, "\n");
+    if (output && lines.size() != batch.questions.size()) {
+      output = base::Error{base::Errc::kProtocol,
+                           node.name() + ": its observer's report has an unknown format"};
+    }
+    for (std::size_t at = 0; at < batch.questions.size(); ++at)
+      batch.questions[at]->answer = output ? std::string(base::trim(lines[at])) : output;
+  }
 }
 
 std::string gap_of(const machines::Machine& node, const base::Error& error) {
@@ -50,22 +93,46 @@ void Comparison::drop_accepted(const observer::ClusterFacts& cluster) {
   });
 }
 
-Comparison compare_nodes(const observer::Service& service, const observer::ClusterFacts& cluster,
-                         machines::Machine& source, const std::vector<machines::Machine*>& nodes) {
+std::vector<Comparison> compare_services(std::span<const ComparedService> services,
+                                         const observer::ClusterFacts& cluster) {
+  std::vector<Comparison> results(services.size());
   const auto key = machines::make_key();
-  observer::Request request{.service = service, .cluster = cluster, .key = key.value_or("")};
-  const auto profile = key ? source.run(observer_job("describe", request, source)) : key;
-  if (!profile) return {{}, {gap_of(source, profile.error())}};
-  request.profile = base::trim(*profile);
-  Comparison result;
-  for (machines::Machine* node : nodes) {
-    if (const auto report = node->run(observer_job("compare", request, *node))) {
-      add_report(*node, *report, result);
+  const auto request_for = [&](std::size_t at) {
+    return observer::Request{
+        .service = services[at].service, .cluster = cluster, .key = key.value_or("")};
+  };
+  std::vector<Question> profiles;
+  for (std::size_t at = 0; at < services.size(); ++at) {
+    profiles.push_back(question_for(services[at].source, request_for(at), &results[at]));
+    if (!key) profiles.back().answer = key;
+  }
+  if (key) ask_observers("describe", profiles);
+  std::vector<Question> reports;
+  for (std::size_t at = 0; at < services.size(); ++at) {
+    const Question& profile = profiles[at];
+    if (!profile.answer) {
+      results[at].gaps.push_back(gap_of(*profile.node, profile.answer.error()));
+      continue;
+    }
+    observer::Request request = request_for(at);
+    request.profile = *profile.answer;
+    for (machines::Machine* node : services[at].nodes)
+      reports.push_back(question_for(node, request, &results[at]));
+  }
+  ask_observers("compare", reports);
+  for (const Question& each : reports) {
+    if (each.answer) {
+      add_report(*each.node, *each.answer, *each.result);
     } else {
-      result.gaps.push_back(gap_of(*node, report.error()));
+      each.result->gaps.push_back(gap_of(*each.node, each.answer.error()));
     }
   }
-  return result;
+  return results;
+}
+
+Comparison compare_nodes(const observer::Service& service, const observer::ClusterFacts& cluster,
+                         machines::Machine& source, const std::vector<machines::Machine*>& nodes) {
+  return compare_services(std::array{ComparedService{service, &source, nodes}}, cluster).front();
 }
 
 void refresh_observers(const std::vector<machines::Machine*>& nodes) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,16 @@ struct Comparison {
 /// Compares `nodes`, which may include `source`, with what the service needs on `source`.
 Comparison compare_nodes(const observer::Service& service, const observer::ClusterFacts& cluster,
                          machines::Machine& source, const std::vector<machines::Machine*>& nodes);
+
+struct ComparedService {
+  observer::Service service;
+  machines::Machine* source = nullptr;
+  std::vector<machines::Machine*> nodes;
+};
+
+/// The same for several services, with two processes on each node.
+std::vector<Comparison> compare_services(std::span<const ComparedService> services,
+                                         const observer::ClusterFacts& cluster);
 
 /// Makes the nodes' observers look again. If that fails, the status only follows later.
 void refresh_observers(const std::vector<machines::Machine*>& nodes);

@@ -20,15 +20,30 @@ std::string list_defaults(Survey& survey, std::string_view paths) {
   return text;
 }
 
+base::Result<std::string> compare_with_profile(Survey& survey, const Request& request,
+                                               Memory& memory) {
+  const std::string& node = survey.node().name;
+  const auto profile = parse_profile(request.profile);
+  if (!profile) return {base::Errc::kProtocol, "the profile has an unknown format"};
+  model::ReadinessReport report{
+      probe_system_disk(node),
+      {profile->node == node ? own_readiness(*profile)
+                             : judge_standby(survey, request.service, *profile, memory)}};
+  if (auto renamed = probe_host_name(node)) report.of_node.push_back(*std::move(renamed));
+  return model::readiness_value(report);
+}
+
 }  // namespace
 
 base::Result<std::string> answer(std::string_view verb, std::string_view input,
                                  const std::string& address) {
   Request request;
+  std::vector<Request> requests;
   std::vector<Service> services;
   for (const std::string_view line : base::split(verb == "defaults" ? "" : input, "\n")) {
     request = parse_request(line).value_or(Request());
     if (request.key.empty()) break;
+    requests.push_back(request);
     services.push_back(request.service);
   }
   if (verb != "defaults" && request.key.empty())
@@ -44,17 +59,17 @@ base::Result<std::string> answer(std::string_view verb, std::string_view input,
       append_settings(survey, each, memories.of(each.name), rows);
     return rows;
   }
-  Memory& memory = memories.of(request.service.name);
-  if (verb == "describe")
-    return to_text(describe_service(survey, request.service, Caller::kCommand, memory));
-  const auto profile = parse_profile(request.profile);
-  if (!profile) return {base::Errc::kProtocol, "the profile has an unknown format"};
-  model::ReadinessReport report{
-      probe_system_disk(node.name),
-      {profile->node == node.name ? own_readiness(*profile)
-                                  : judge_standby(survey, request.service, *profile, memory)}};
-  if (auto renamed = probe_host_name(node.name)) report.of_node.push_back(*std::move(renamed));
-  return model::readiness_value(report);
+  std::vector<std::string> lines;
+  for (const Request& each : requests) {
+    Memory& memory = memories.of(each.service.name);
+    const base::Result<std::string> line =
+        verb == "describe"
+            ? to_text(describe_service(survey, each.service, Caller::kCommand, memory))
+            : compare_with_profile(survey, each, memory);
+    if (!line) return line;
+    lines.push_back(*line);
+  }
+  return base::join(lines, "\n");
 }
 
 }  // namespace systole::observer

@@ -1,6 +1,7 @@
 #include "crmd/admin/cli/check/compare_nodes.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "crmd/admin/services/comparison.h"
 #include "crmd/survey/request.h"
@@ -43,19 +44,24 @@ std::map<Machines, std::vector<std::string>> group_paths(const Machines& nodes,
   return groups;
 }
 
-void compare_service(const observer::Service& service, const observer::ClusterFacts& cluster,
-                     const Machines& nodes, Facts& facts, std::set<std::string>& gaps) {
+services::ComparedService with_source(const observer::Service& service, const Machines& nodes,
+                                      const Facts& facts) {
   const auto serving = std::ranges::find_if(
       nodes, [&](const auto* node) { return runs_member(facts, service, node->name()); });
-  machines::Machine& source = serving == nodes.end() ? *nodes.front() : **serving;
-  services::Comparison found = services::compare_nodes(service, cluster, source, nodes);
+  return {service, serving == nodes.end() ? nodes.front() : *serving, nodes};
+}
+
+void add_findings(const services::ComparedService& compared, services::Comparison found,
+                  Facts& facts, std::set<std::string>& gaps) {
+  const observer::Service& service = compared.service;
+  const machines::Machine& source = *compared.source;
   for (const std::string& gap : found.gaps) gaps.insert(base::cat("The files on ", gap, "."));
   if (!found.is_complete)
     gaps.insert(
         base::cat("Some files of ", service.name, ": ",
                   found.unseen.empty() ? "the observer has not seen them all" : found.unseen, "."));
   for (services::NodeFinding& each : found.findings) {
-    if (serving == nodes.end() || service.is_cloned)
+    if (service.is_cloned || !runs_member(facts, service, source.name()))
       services::repair_by_path(each, source.name(), each.node->name());
     facts.standby.at(each.node->name()).differences.push_back(each);
   }
@@ -66,7 +72,7 @@ void compare_service(const observer::Service& service, const observer::ClusterFa
 std::vector<std::string> compare_nodes(const Machines& nodes, xml::Element configuration,
                                        Facts& facts) {
   const observer::ClusterFacts cluster = observer::read_cluster_facts(configuration);
-  std::set<std::string> gaps;
+  std::vector<services::ComparedService> compared;
   for (const observer::Service& service : observer::read_services(configuration)) {
     if (std::ranges::none_of(service.members, &observer::Member::is_program) &&
         service.names_of(observer::Member::Kind::kMount).empty())
@@ -75,10 +81,18 @@ std::vector<std::string> compare_nodes(const Machines& nodes, xml::Element confi
     std::erase_if(allowed, [&](const auto* node) {
       return !facts.standby.at(node->name()).agents.contains(service.members.front().id);
     });
-    if (allowed.size() > 1) compare_service(service, cluster, allowed, facts, gaps);
+    if (allowed.size() > 1) compared.push_back(with_source(service, allowed, facts));
   }
   for (const auto& [users, paths] : group_paths(nodes, facts))
-    compare_service({.name = "the cluster", .paths = paths}, cluster, users, facts, gaps);
+    compared.push_back(with_source({.name = "the cluster", .paths = paths}, users, facts));
+  // A profile can have a megabyte, and a message is limited.
+  constexpr std::ptrdiff_t kServicesAtOnce = 32;
+  std::set<std::string> gaps;
+  for (const auto batch : std::views::chunk(compared, kServicesAtOnce)) {
+    for (auto&& [service, found] :
+         std::views::zip(batch, services::compare_services(batch, cluster)))
+      add_findings(service, std::move(found), facts, gaps);
+  }
   return {gaps.begin(), gaps.end()};
 }
 

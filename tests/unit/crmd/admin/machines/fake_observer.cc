@@ -35,26 +35,8 @@ observer::Inventory inventory_of(const Host& host, const Host& source) {
   return found;
 }
 
-}  // namespace
-
-machines::JobResult fake_observer(const Process& process) {
-  if (process.host.memory.contains("no observer")) return exited(127);
-  if (process.has("refresh") || process.has("await-alignment")) return printed();
-  if (process.has("defaults")) {
-    std::string paths;
-    for (const std::string_view path : base::split(process.input, "\n")) {
-      if (process.host.text(std::string(path)) == "as packaged") paths += base::cat(path, "\n");
-    }
-    return printed(paths);
-  }
-  if (process.has("settings")) {
-    std::string rows(observer::kSettingsHeading);
-    const std::string paths = "/etc/nginx " + process.host.recall("used paths");
-    for (const std::string_view path : base::split(paths, " "))
-      model::append_row({path, "systole restart web"}, rows);
-    return printed(rows);
-  }
-  const auto request = observer::parse_request(process.input);
+machines::JobResult answer_request(const Process& process, std::string_view line) {
+  const auto request = observer::parse_request(line);
   if (!request) return exited(65);
   if (process.has("describe")) {
     return printed(
@@ -75,6 +57,34 @@ machines::JobResult fake_observer(const Process& process) {
         request->service, *profile, {{observer::LocalData::Kind::kLikelyDirectory, state}}, {});
   return printed(
       model::readiness_value({.services = {{profile->service, profile->node, true, findings}}}));
+}
+
+}  // namespace
+
+machines::JobResult fake_observer(const Process& process) {
+  if (process.host.memory.contains("no observer")) return exited(127);
+  if (process.has("refresh") || process.has("await-alignment")) return printed();
+  if (process.has("defaults")) {
+    std::string paths;
+    for (const std::string_view path : base::split(process.input, "\n")) {
+      if (process.host.text(std::string(path)) == "as packaged") paths += base::cat(path, "\n");
+    }
+    return printed(paths);
+  }
+  if (process.has("settings")) {
+    std::string rows(observer::kSettingsHeading);
+    const std::string paths = "/etc/nginx " + process.host.recall("used paths");
+    for (const std::string_view path : base::split(paths, " "))
+      model::append_row({path, "systole restart web"}, rows);
+    return printed(rows);
+  }
+  std::vector<std::string> lines;
+  for (const std::string_view line : base::split(process.input, "\n")) {
+    machines::JobResult result = answer_request(process, line);
+    if (result.code != 0) return result;
+    lines.push_back(std::move(result.out));
+  }
+  return printed(base::join(lines, "\n"));
 }
 
 }  // namespace systole::crmd::fake
