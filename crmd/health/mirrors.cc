@@ -191,6 +191,13 @@ Found find_unfit_link(const View& view, const MirrorCopy& copy) {
   if (!is_first_to_report(view, copy, [](const auto& each) { return !each.link_fault.empty(); }))
     return {};
   const model::MirrorReport report = report_of(copy);
+  // DRBD cannot connect while it waits for a disk.
+  const auto is_stalled = [&](const MirrorCopy& each) {
+    return each.mirror == copy.mirror && report_of(each).is_stalled;
+  };
+  if (report.link_fault == model::link_fault::kPort &&
+      std::ranges::any_of(view.mirror_copies, is_stalled))
+    return {};
   const std::string link = cat("The link of the mirror ", copy.mirror, " from ", copy.node, " to ",
                                report.peer_address.empty() ? report.peer : report.peer_address);
   const std::string port = report.peer_port ? cat("TCP port ", *report.peer_port) : "its TCP port";

@@ -283,6 +283,16 @@ TEST(SparedNode, IsExplained_WithAWayOut) {
   EXPECT_TRUE(std::ranges::all_of(view.problems, &Problem::needs_person));
 }
 
+TEST(StalledDisk, DoesNotBlameTheFirewall) {
+  View view = healthy_view();
+  model::MirrorReport report{.is_stalled = true};
+  report.link_fault = model::link_fault::kPort;
+  copy(report)(view);
+  judge(view);
+  ASSERT_EQ(view.problems.size(), 1U);
+  EXPECT_EQ(view.problems[0].id, "mirror-stalled");
+}
+
 TEST(Table, HasEachIdOnce) {
   for (const Row& row : table()) EXPECT_EQ(find_row(row.id), &row) << row.id;
 }
