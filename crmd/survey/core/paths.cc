@@ -86,7 +86,7 @@ bool has_folder_named(std::string_view path, std::string_view names) {
 }
 
 bool is_scratch(std::string_view path) {
-  if (ends_with_any(path, kScratchEndings)) return true;
+  if (ends_with_any(path, kScratchEndings) || path.contains(".before-mirror")) return true;
   // On Debian, BIND keeps its private keys and all zones with a relative file name there.
   if (path.starts_with("/var/cache/bind/")) {
     return name_of(path).starts_with("managed-keys.") || name_of(path).starts_with("tmp-") ||

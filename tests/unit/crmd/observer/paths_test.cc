@@ -23,7 +23,7 @@ TEST(ObservedPaths, LeaveOutLogsCachesLocksAndTheIdentity) {
        {"/var/log/x/y", "/opt/app/logs/out", "/srv/app.log.1", "/etc/ld.so.cache", "/run/x",
         "/opt/app/__pycache__/a.pyc", "/var/lib/app/app.lock", "/etc/nginx/nginx.conf~",
         "/var/cache/bind/managed-keys.bind.jnl", "/etc/machine-id", "/etc/ssh/ssh_host_rsa_key",
-        "/etc/passwd"})
+        "/etc/passwd", "/opt/app/media.before-mirror/a.png"})
     EXPECT_NE(classify(path), PathClass::kOrdinary) << path;
 }
 
