@@ -32,6 +32,33 @@ std::optional<FileInfo> info_of(machines::Machine& node, const std::string& path
   return listed.empty() ? std::nullopt : std::optional(listed.front());
 }
 
+/// Gives `node` a system account that only `source` has, with the same ids if they are free. The
+/// accounts of people follow by themselves.
+machines::Steps account_steps(machines::Machine& source, machines::Machine& node,
+                              const std::string& user) {
+  constexpr std::uint32_t kFirstPerson = 1000;
+  constexpr const char* kDescribe =
+      R"sh(id -u -- "$0" && id -g -- "$0" && id -gn -- "$0" && getent passwd "$0" | cut -d: -f6,7 | tr : '\n')sh";
+  constexpr const char* kCreate = R"sh(export PATH="$PATH:/usr/sbin"
+getent group "$3" || groupadd --system --gid "$2" -- "$3" || groupadd --system -- "$3"
+getent passwd "$1" && set -- "" "$@" || set -- "--uid=$1" "$@"
+useradd --system --no-create-home $1 --gid "$4" --home-dir "$5" --shell "$6" -- "$0")sh";
+  const machines::Job exists{{"id", "--", user}};
+  if (user.empty() || user == "root" || node.execute(exists)) return {};
+  const std::string described = source.run({{"sh", "-c", kDescribe, user}}).value_or("");
+  const std::vector<std::string_view> fields = base::split(described, "\n");
+  if (fields.size() != 5 ||
+      base::parse_integer<std::uint32_t>(fields[0]).value_or(kFirstPerson) >= kFirstPerson)
+    return {};
+  machines::Job create{{"sh", "-c", kCreate, user}};
+  for (const std::string_view field : fields) create.argv.emplace_back(field);
+  machines::Step step = machines::job_step(
+      base::cat("Creating the account ", user, " on ", node.name(), "."), node, create);
+  step.is_done = [&node, exists] { return node.execute(exists).ok(); };
+  step.take_back = machines::nothing_to_take_back;
+  return {step};
+}
+
 /// The paths in a job's commands and in the local scripts that they call.
 std::set<std::string> paths_of_job(machines::Machine& node, const std::string& commands) {
   std::set<std::string> paths = observer::paths_in_text(commands);
@@ -160,16 +187,21 @@ machines::Steps JobCopy::folder_steps(const JobCopy& model,
     for (std::string_view each = path; each.size() > 1; each = observer::folder_of(each))
       paths.emplace(each);
   }
-  machines::Steps steps;
+  machines::Steps steps = account_steps(*model.node_, *node_, model.unit_.value("User"));
+  if (!is_timer() && observer::form_of_job(job_) != JobForm::kScript) {
+    for (const observer::CronEntry& each : observer::read_table(job_, model.files_.front().content))
+      machines::append(steps, account_steps(*model.node_, *node_, each.user));
+  }
   for (const std::string& path : paths) {
     // Describing a file would read all of it.
     if (node_->execute({{"test", "-e", path}}) || !model.node_->execute({{"test", "-d", path}}))
       continue;
     const auto folder = info_of(*model.node_, path);
     if (!folder) continue;
+    machines::append(steps, account_steps(*model.node_, *node_, folder->owner));
     machines::Machine* node = node_;
     steps.push_back({.description = base::cat("Creating ", path, " on ", node->name(), "."),
-                     // A folder without its owner arrives later, or the status reports the account.
+                     // A person's folder may have to wait for the account.
                      .is_done =
                          [node, folder] {
                            return node->execute({{"test", "-e", folder->path}}).ok() ||

@@ -85,6 +85,7 @@ def proposal(site: rack.Rack) -> None:
     scenarios.expect(listed, ["/etc/cron.d/report", "certbot.timer", "crontab:www-data", "tick.timer"], "the jobs")
     first.expect_exit("systole config show --services | systole apply - --yes", 0)
     scenarios.expect(second.output("stat -c '%U %a' /var/backups/web"), "www-data 750", "the job's folder on the standby")
+    scenarios.expect(second.output("stat -c %U /var/backups/kept"), "keeper", "the owner that the standby lacked")
     before_due_time(site, 55)
     expect_runs(site, "node1")
 
