@@ -90,6 +90,27 @@ def replacement(first: machines.Machine) -> None:
     scenarios.expect(members, ["app-next", "app-web", "app-check"], "the members")
 
 
+def crashing_worker(first: machines.Machine) -> None:
+    """The later unit goes on, also while the worker fails on both nodes. A unit that is required restarts the later ones."""
+    first.run(f"{ADD} shop --address 10.99.9.100 --unit store --unit worker --unit front --prefer node1")
+    store, worker, front = (first.main_pid(unit) for unit in ("store", "worker", "front"))
+    first.run(f"kill -KILL {worker}")
+    machines.wait_until(lambda: first.main_pid("worker") not in (0, worker), 90, "the worker has restarted")
+    scenarios.expect([first.main_pid("store"), first.main_pid("front")], [store, front], "the other processes")
+    first.run(f"kill -KILL {store}")
+    machines.wait_until(lambda: first.main_pid("front") not in (0, front), 90, "the front has restarted with its store")
+    first.run("touch /power/poison && systemctl kill --signal KILL worker")
+    time.sleep(4 * PATIENCE_SECONDS)
+
+    def starts() -> list[int]:
+        events = first.output("systole history events --resource shop --limit 1000")
+        return [events.count(f"start of shop-{unit} on") for unit in ("worker", "front")]
+    workers, fronts = starts()
+    machines.wait_until(lambda: starts()[0] > workers, 180, "another attempt")
+    scenarios.expect(starts()[1], fronts, "the starts of the front")
+    first.expect_exit("crm_resource --locate --resource shop-front", 0, "is running on")
+
+
 def recover_gently(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, "libcurl3-gnutls") as site:
@@ -97,9 +118,11 @@ def recover_gently(lab: scenarios.Lab) -> None:
         for node in site.nodes:
             node.root.file("/srv/server.py").write_text(SERVER)
             node.root.file("/srv/status").write_text("200\n")
-        write_units(site, {"db.service": IDLE, "next.service": IDLE,
+        write_units(site, {"db.service": IDLE, "next.service": IDLE, "store.service": IDLE,
+                           "worker.service": "[Service]\nExecStart=sh -c 'sleep 1; test ! -e /power/poison && exec sleep 1d'\n",
+                           "front.service": f"[Unit]\nRequires=store.service\nAfter=store.service\n{IDLE}",
                            "web.service": "[Service]\nExecStart=/usr/bin/python3 /srv/server.py\n"})
         first.run(f"{CREATE} --tolerate 20s && {FENCE}")
-        for part in (wrong_url, maintenance_page, web_server_first, replacement):
+        for part in (wrong_url, maintenance_page, web_server_first, replacement, crashing_worker):
             part(first)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
