@@ -1,6 +1,7 @@
 #include "crmd/facts/fence_routes.h"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "crmd/facts/fence_agents.h"
@@ -55,6 +56,46 @@ bool only_pings(const FenceRoute& route) {
   });
 }
 
+/// The parameters that choose what a device switches for `target`. Empty if they do not tell.
+std::map<std::string, std::string> outlet_of(const Device& device, const std::string& target) {
+  if (!device.lists_target(target)) return {};
+  std::map<std::string, std::string> outlet = device.parameters;
+  std::erase_if(outlet, [](const auto& each) {
+    return each.first.starts_with("pcmk_") || each.first == "delay";
+  });
+  if (fence_method(device.agent) == FenceMethod::kOnBoard) {
+    if (!outlet.contains("ip") && !outlet.contains("ipaddr")) return {};
+  } else if (!outlet.contains("plug") && !outlet.contains("port")) {
+    outlet["plug"] = device.port_of(target);
+  }
+  outlet[""] = device.agent;
+  return outlet;
+}
+
+using DeviceUse = std::pair<std::string, std::string>;
+
+std::map<DeviceUse, std::string> find_shared_outlets(
+    const std::map<std::string, fencing::Configuration>& fencers) {
+  std::map<std::string, const Device*> devices;
+  for (const fencing::Configuration& fencer : std::views::values(fencers)) {
+    for (const Device& device : fencer.devices) devices.emplace(device.id, &device);
+  }
+  std::map<std::map<std::string, std::string>, DeviceUse> first_uses;
+  std::map<DeviceUse, std::string> shared;
+  for (const auto& [id, device] : devices) {
+    for (const std::string& node : std::views::keys(fencers)) {
+      const auto outlet = outlet_of(*device, node);
+      if (outlet.empty()) continue;
+      const DeviceUse& first = first_uses.try_emplace(outlet, id, node).first->second;
+      // One device for several nodes may choose by the node's name.
+      if (first.second == node || (first.first == id && device->port_of(node) == node)) continue;
+      shared[{id, node}] = first.second;
+      shared[first] = node;
+    }
+  }
+  return shared;
+}
+
 }  // namespace
 
 std::vector<std::string> cluster_nodes(const model::Snapshot& snapshot) {
@@ -92,6 +133,7 @@ FenceRoutes::FenceRoutes(xml::Element cib, const std::vector<std::string>& nodes
     : faults_(fencing::read_faults(cib)), watchdog_(judge_watchdog(cib, sbd)) {
   for (const std::string& node : nodes) fencers_[node] = fencing::read_configuration(cib, node);
   if (fencers_.empty()) return;
+  shared_outlets_ = find_shared_outlets(fencers_);
   // The fencer ignores a malformed level too.
   for (const fencing::Level& level : fencers_.begin()->second.levels)
     (void)topology_.add(level).ok();
@@ -175,6 +217,11 @@ std::string FenceRoutes::refusal(const Device& device, const std::string& target
   }
   if (device.id == situation.broken_device)
     return base::cat("device ", device.id, " does not work");
+  if (const auto other = shared_outlets_.find({device.id, target});
+      other != shared_outlets_.end()) {
+    return base::cat("device ", device.id, " has the same address and plug for ", target,
+                     " as are set for ", other->second, ", so one of them is wrong");
+  }
   if (!fencing::is_watchdog(device)) return {};
   if (!fencers_.contains(target)) return "a watchdog does not fence remote nodes";
   return situation.watchdog_proves ? ""

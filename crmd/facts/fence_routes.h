@@ -141,6 +141,8 @@ class FenceRoutes {
                       const Situation& situation) const;
 
   std::map<std::string, fencing::Configuration> fencers_;
+  /// For a device and its target, another node for which the same outlet would be switched.
+  std::map<std::pair<std::string, std::string>, std::string> shared_outlets_;
   fencing::Topology topology_;
   std::vector<fencing::DeviceFault> faults_;
   Watchdog watchdog_ = Watchdog::kOff;

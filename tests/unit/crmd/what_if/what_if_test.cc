@@ -180,6 +180,19 @@ TEST(WhatIfFencing, NeedsAWorkingDeviceOnASurvivingNode) {
   EXPECT_THAT(site.after("n1 fails"), HasSubstr("no remaining node may use device spare"));
 }
 
+TEST(WhatIfFencing, TrustsNoPlugThatTwoNodesHave) {
+  Site site;
+  site.devices =
+      device("one", "n1", nvpair("plug", "1")) + device("two", "n2", nvpair("plug", "2"));
+  EXPECT_THAT(site.after("n1 fails"), HasSubstr("moves"));
+  site.devices =
+      device("one", "n1", nvpair("plug", "2")) + device("two", "n2", nvpair("plug", "2"));
+  EXPECT_THAT(site.after("n1 fails"),
+              HasSubstr("the same address and plug for n1 as are set for n2"));
+  site.devices = device("both", "n1 n2", nvpair("pcmk_host_map", "n1:7;n2:7"));
+  EXPECT_THAT(site.after("n1 fails"), HasSubstr("the same address and plug"));
+}
+
 TEST(WhatIfFencing, CountsAWatchdog_ExceptWithTwoNode) {
   Site site{.properties =
                 nvpair("have-watchdog", "true") + nvpair("stonith-watchdog-timeout", "10s")};
