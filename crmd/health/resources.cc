@@ -1,6 +1,7 @@
 // The problems of resources and of their operations.
 
 #include <algorithm>
+#include <span>
 
 #include "crmd/health/parts.h"
 #include "lib/model/spared_nodes.h"
@@ -201,6 +202,21 @@ Found find_unmanaged_resource(const View& view, const Resource& resource) {
                         : Problem{.text = text};
   problem.detailed_by = {"maintenance"};
   return problem;
+}
+
+Found find_disabled_member(const View& view, const Resource& resource) {
+  if (resource.stop_reason != StopReason::kDisabled || !resource.parent) return {};
+  const Resource& group = view.resources[*resource.parent];
+  if (group.kind != model::ResourceKind::kGroup || group.stop_reason) return {};
+  std::vector<std::string> stopped;
+  for (const Resource& each :
+       std::span(&resource + 1, view.resources.data() + view.resources.size())) {
+    if (each.parent != resource.parent || each.stop_reason != StopReason::kDependency) break;
+    stopped.push_back(each.id);
+  }
+  if (stopped.empty()) return {};
+  return repaired_by(cat(resource.id, " is disabled, which also stops ", base::join(stopped, ", ")),
+                     "to end that,", cat("systole start ", resource.configured_id));
 }
 
 Found find_unstopped_resource(const View& view, const Resource& resource) {

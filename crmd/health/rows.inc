@@ -128,6 +128,8 @@ PROBLEM("resource-blocked", kError, kIfLasting, kNeedsPerson, Resource, find_blo
         "The resource is neither restarted nor moved.", "")
 PROBLEM("resource-unmanaged", kWarning, kNever, {}, Resource, find_unmanaged_resource,
         "The resource is neither restarted nor moved.", "If the work is finished, let the cluster manage it again.")
+PROBLEM("member-disabled", kWarning, kNever, {}, Resource, find_disabled_member,
+        "The service runs only in part.", "")
 PROBLEM("resource-not-stopped", kWarning, kIfLasting, kOfTransitions, Resource, find_unstopped_resource,
         "The resource goes on working.", "Wait for its stop; systole status shows it.")
 PROBLEM("operation-failed", kWarning, kAsEvent, kIsEvent, Failure, find_failed_operation,

@@ -1,6 +1,7 @@
 #include "policy/render/service_messages.h"
 
 #include <algorithm>
+#include <ranges>
 #include <vector>
 
 #include "lib/base/shell_quote.h"
@@ -63,6 +64,10 @@ std::string service_notes(const view::View& view, const view::Service& service) 
   }
   if (!top.managed && !top.blocked)
     notes.emplace_back(top.maintenance ? "maintenance" : "unmanaged");
+  for (const view::Resource& each : view.resources | std::views::drop(service.main)) {
+    if (&each != &top && each.parent != service.main) break;
+    if (each.is_unmonitored) notes.push_back(each.id + " is not monitored");
+  }
   std::size_t count = 0;
   for (const std::size_t index : service.problems) {
     const view::Problem& problem = view.problems[index];

@@ -8,6 +8,7 @@
 #include "policy/placement/failure_bans.h"
 #include "policy/placement/locations.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 #include "policy/status/stateless.h"
 #include "policy/view/parts.h"
 
@@ -196,6 +197,11 @@ class ResourceLister {
     const policy::Resource& source = status_.resource(id);
     resource.agent = agent_name(source.agent);
     resource.state = primitive_state(id);
+    resource.is_unmonitored =
+        is_retried(source) && source.config != nullptr &&
+        std::ranges::none_of(source.config->operations, [](const model::OperationConfig& each) {
+          return each.interval_ms > 0 && is_enabled(each);
+        });
     // The history of an anonymous clone does not say which of its stopped instances ran last.
     if (!resource.anonymous || resource.state == ResourceState::kFailed) {
       resource.since = state_since(status_, id, resource.state);

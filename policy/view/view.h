@@ -162,6 +162,8 @@ struct Resource {
   /// When failure-policy=retry tries it again, if it waits for that.
   std::optional<Time> next_attempt;
   bool is_retried = false;  ///< it is among Placement::retried
+  bool is_unmonitored =
+      false;  ///< a primitive without a recurring monitor, under failure-policy=retry
   /// Where it is active, in the order of View::nodes.
   std::vector<std::string> nodes;
   Role role = Role::kStopped;             ///< never kUnknown; the highest role of its members

@@ -158,6 +158,16 @@ std::map<std::string_view, Change> causes() {
       {"multiple-active", web(kHealthy, [](Resource& r) { r.multiple_active = true; })},
       {"resource-blocked", web(kHealthy, [](Resource& r) { r.blocked = true; })},
       {"resource-unmanaged", web(kHealthy, [](Resource& r) { r.managed = false; })},
+      {"member-disabled",
+       [](View& v) {
+         v.resources[0].kind = model::ResourceKind::kGroup;
+         v.resources.resize(3);
+         v.resources[1].id = v.resources[1].configured_id = "cache";
+         v.resources[2].id = v.resources[2].configured_id = "front";
+         v.resources[1].parent = v.resources[2].parent = 0;
+         v.resources[1].stop_reason = StopReason::kDisabled;
+         v.resources[2].stop_reason = StopReason::kDependency;
+       }},
       {"resource-not-stopped", web(kHealthy, [](Resource& r) { r.stop_reason.emplace(); })},
       {"operation-failed", [](View& v) { v.failures.emplace_back().resource = "web"; }},
       {"threshold-reached",
