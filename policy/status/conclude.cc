@@ -77,8 +77,10 @@ bool is_connection_of_stopped_node(HistoryEntry& entry) {
 
 void restart_container(HistoryEntry& entry, bool active) {
   Resource& rsc = entry.resource();
-  fail(rsc);
-  if (rsc.launcher && is_health_check(rsc)) {
+  const bool is_check = rsc.launcher && is_health_check(rsc);
+  // After a failed stop, a check may work on another node.
+  if (active || !is_check) fail(rsc);
+  if (is_check) {
     entry.status.failed_checks.emplace(entry.id, entry.node);
   } else if (rsc.launcher) {
     // Where a bundle's container runs may not be known yet; the actions stage stops it everywhere.
