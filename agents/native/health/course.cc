@@ -42,6 +42,7 @@ bool is_overdue(const Course& course, const FailedRequest& request, const Tolera
 
 Reaction note_failure(Course& course, const FailedRequest& request, const Tolerance& tolerance) {
   note_activity(course, request);
+  if (request.is_denied) return Reaction::kReport;
   ++course.failures;
   course.other_failures = request.is_unavailable ? 0 : course.other_failures + 1;
   if (course.phase == Phase::kUnproven) return Reaction::kReport;

@@ -26,6 +26,7 @@ struct FailedRequest {
   /// The answer was an HTTP error that does not ask for patience. The server has started then, and
   /// its work is that of answering its clients.
   bool is_refused = false;
+  bool is_denied = false;  ///< the server works, but does not serve this client
 };
 
 struct Tolerance {

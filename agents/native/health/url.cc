@@ -187,7 +187,8 @@ class Checker {
         verdict.reason.starts_with(kStatus)
             ? base::parse_integer<int>(verdict.reason.substr(kStatus.size())).value_or(0)
             : 0;
-    return {now(), status == 503, activity, status != 0 && (status < 502 || status > 504)};
+    return {now(), status == 503, activity, status != 0 && (status < 502 || status > 504),
+            status == 403 || status == 429};
   }
 
   void note_pass() {
@@ -221,11 +222,13 @@ class Checker {
       if (verdict.outcome == lvs::Outcome::kPassed) break;
       const bool has_failed = verdict.outcome == lvs::Outcome::kFailed;
       const bool hangs = has_failed && now() - begun > request_.timeout * 9 / 10;
+      const FailedRequest failed = has_failed ? examine(verdict) : FailedRequest();
       const Reaction reaction =
-          has_failed ? note_failure(course_, examine(verdict), tolerance()) : Reaction::kNone;
+          has_failed ? note_failure(course_, failed, tolerance()) : Reaction::kNone;
       if (reaction == Reaction::kFail && hangs && answers_slowly()) break;
       if (reaction == Reaction::kFail) return give_up(verdict);
       const std::string reason = failure(call_, verdict).reason;
+      if (failed.is_denied) return {Exit::kDegraded, reason + "; a restart would not help"};
       if (reaction == Reaction::kReport) {
         return {Exit::kDegraded, reason + (course_.phase == Course::Phase::kUnproven
                                                ? "; it has never passed, so it restarts nothing"

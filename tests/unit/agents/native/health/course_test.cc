@@ -72,6 +72,12 @@ TEST_F(CheckCourse, ToleratesAMaintenancePage) {
   EXPECT_LT(fail_for(1h), 2min);
 }
 
+TEST_F(CheckCourse, OnlyReportsAServerThatDeniesTheRequest) {
+  request_.is_denied = true;
+  EXPECT_EQ(fail_for(2h), 2h);
+  EXPECT_EQ(last_, Reaction::kReport);
+}
+
 TEST_F(CheckCourse, LeavesAStoppedUnitToItsOwnMonitor) {
   request_.activity.has_stopped_unit = true;
   EXPECT_EQ(fail_for(1h), 1h);
