@@ -75,6 +75,12 @@ void add_called_scripts(JobFacts& job) {
     job.text += "\n" + text;
     add_paths(text, homes, job);
   }
+  // A script's own settings may name a key or a list.
+  for (const std::string& path : auto(job.paths)) {
+    if ((lies_in(path, "/root") || !home_of(path).empty() || lies_in(path, "/etc")) &&
+        classify(path) == PathClass::kOrdinary)
+      job.paths.merge(paths_in_text(small_text(path)));
+  }
   for (const std::string& home : homes) {
     for (const std::string_view name : base::split(kCredentials, " "))
       job.paths.insert(normal_path(base::cat(home, "/", name)));

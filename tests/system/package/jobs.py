@@ -173,7 +173,8 @@ def private_files(site: rack.Rack) -> None:
     """The standby gets what a job needs from its user's home, and a stopped timer is reported."""
     first, second = site.nodes
     second.run("useradd --create-home ann")
-    files = {"/home/ann/bin/report": "#!/bin/sh\ncat ~/.secret\n", "/home/ann/.secret": "1", "/home/ann/.my.cnf": "2"}
+    files = {"/home/ann/bin/report": "#!/bin/sh\ncat ~/.secret\n", "/home/ann/.secret": "KEY=/home/ann/key",
+             "/home/ann/key": "1", "/home/ann/.my.cnf": "2"}
     for path, text in files.items():
         second.put(path, text)
     second.run("chmod +x /home/ann/bin/report && echo '0 3 1 1 * $HOME/bin/report' | crontab -u ann -")

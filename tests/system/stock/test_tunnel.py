@@ -16,7 +16,8 @@ class Tunnel(StockTest):
             self.assertIn("systole7789", node.output("ip link show type wireguard"))
         with capturing(self.cluster) as frames:
             # The command must not contain the row, because it can cross the switch too.
-            self.cluster.roles()[0].run(f"cd /var/spool/cyrus && yes {mark[:16]}''{mark[16:]} | head -n {rows} >rows && sync rows")
+            self.cluster.roles()[0].run(f"cd /var/spool/cyrus && yes {mark[:16]}''{mark[16:]} | head -n {rows} >rows && "
+                                        "sync rows")
         self.assertGreater(len(frames), rows * len(mark))
         self.assertEqual(frames.count(mark.encode()), 0)
 
