@@ -58,7 +58,8 @@ std::string service_notes(const view::View& view, const view::Service& service) 
   std::vector<std::string> notes;
   if (top.stop_reason) {
     notes.emplace_back(stop_reason_text(*top.stop_reason));
-  } else if (const view::Resource* member = first_stopped_member(view, service.main)) {
+  } else if (const view::Resource* member = first_stopped_member(view, service.main);
+             member != nullptr && member->stop_reason) {
     notes.push_back(
         base::cat(member->id, " stopped (", stop_reason_text(*member->stop_reason), ")"));
   }

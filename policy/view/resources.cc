@@ -62,7 +62,8 @@ bool is_listed_in(const Status& status, const policy::Resource& primitive,
 /// the worst state among them.
 ResourceState combined_state(const std::vector<ResourceState>& states) {
   if (states.empty()) return ResourceState::kStopped;
-  const auto [best, worst] = std::ranges::minmax(states);
+  const ResourceState best = std::ranges::min(states);
+  const ResourceState worst = std::ranges::max(states);
   return best <= ResourceState::kPartial && worst != ResourceState::kRunning
              ? ResourceState::kPartial
              : worst;

@@ -12,6 +12,7 @@
 #include "crmd/observer/follow/installer.h"
 #include "crmd/observer/jobs/core/job_files.h"
 #include "crmd/survey/core/paths.h"
+#include "crmd/survey/node/contents.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"

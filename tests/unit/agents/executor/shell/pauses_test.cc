@@ -151,6 +151,7 @@ TEST_F(PauseTest, TheUnitStaysStopped_UntilTheScriptThatStoppedItHasEnded) {
   // Each read waits for this test.
   const std::string command =
       "exec setsid sh -c '" + folder_ + "/stopper -c \"read line\" stop web; read line'";
+  // NOLINTNEXTLINE(bugprone-command-processor): the shell is the subject of this test.
   FILE* script = popen(command.c_str(), "w");
   const auto is_stopping = [] { return !process::processes_named("stopper").empty(); };
   while (!is_stopping()) usleep(1000);
