@@ -170,7 +170,7 @@ def findings(site: rack.Rack) -> None:
 
 
 def private_files(site: rack.Rack) -> None:
-    """The standby gets what a job needs from its user's home, and a stopped timer is reported."""
+    """What a job needs from its user's home is compared, and a stopped timer is reported."""
     first, second = site.nodes
     second.run("useradd --create-home ann")
     files = {"/home/ann/bin/report": "#!/bin/sh\ncat ~/.secret\n", "/home/ann/.secret": "KEY=/home/ann/key",
@@ -183,7 +183,10 @@ def private_files(site: rack.Rack) -> None:
     first.run("systemctl stop tick.timer")
     first.expect_exit(await_problems(second, "job-failed:tick.timer:stopped")["job-failed:tick.timer:stopped"], 0)
     await_problems(second)
-    machines.wait_until(lambda: first.succeeds("cat", *files), 200, "the files have followed")
+    missing = ("/home/ann/bin", "/home/ann/.secret", "/home/ann/key", "/home/ann/.my.cnf")
+    machines.wait_until(lambda: all(path in second.ask("systole files") for path in missing), 200, "the files are reported")
+    second.run(f"systole files keep --from node2 --yes {' '.join(missing)}")
+    machines.wait_until(lambda: first.succeeds("cat", *files), 200, "the files are copied")
 
 
 def way_back(site: rack.Rack) -> None:
