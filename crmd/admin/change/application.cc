@@ -205,7 +205,7 @@ Result<bool> Application::run_steps(Plan& plan, machines::Runner* runner) {
       return !step.question.empty() && (call_.has(kYes) || !confirm(step.question));
     });
   }
-  // The change is in effect by then, and needs as many of these steps as succeed.
+  // The change is in effect by then, so it keeps the steps that precede a failed one.
   for (machines::Step& step : plan.steps[Phase::kAfterCommit]) step.take_back = nullptr;
   Result<bool> goes_on = true;
   machines::Steps& last = plan.steps[Phase::kCommit];
