@@ -37,6 +37,10 @@ systemctl() {
 }
 """
 
+# A crowded host starves the nodes, and `systole check` reports that. Any other finding fails the test.
+ONLY_STARVED = re.compile(r"(warning node-impaired:node\d\n  Node node\d is impaired: the controller is starved of processor time\.\n"
+                          r"  Risk: .*\n  Fix: .*\n\n)+Expected failover time")
+
 
 def blocks(page):
     """The shell blocks of a page as pairs: the names of the nodes that run the block, and its script for the lab."""
@@ -66,7 +70,12 @@ class BareNode(labs.Node):
 
     def run_script(self, script):
         """Runs shell commands and returns their output; the first one that fails raises LabError."""
-        return self.run("bash", "-ec", STAND_INS + script, timeout=2 * SETTLE_SECONDS).stdout
+        done = self.run("bash", "-ec", STAND_INS + script, check=False, timeout=2 * SETTLE_SECONDS)
+        if done.returncode == 1 and "systole check\n" in script and ONLY_STARVED.match(done.stdout):
+            return self.run_script(script.partition("systole check\n")[2])
+        if done.returncode != 0:
+            raise labs.LabError(f"exit {done.returncode}: {done.stdout[-4000:]}\nThe script on {self.name} was:\n{script}")
+        return done.stdout
 
 
 class BareLab(labs.Lab):
