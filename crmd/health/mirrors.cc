@@ -23,6 +23,10 @@ Problem of_copy(const MirrorCopy& copy, Problem problem) {
   return problem;
 }
 
+bool avoids_resync(const MirrorCopy& copy) {
+  return report_of(copy).disk_fault == model::disk_fault::kUnreadable && copy.state != "diskless";
+}
+
 /// A problem of both copies is listed for the first one that reports it.
 bool is_first_to_report(const View& view, const MirrorCopy& copy, const auto& test) {
   const auto first = std::ranges::find_if(view.mirror_copies, [&](const MirrorCopy& each) {
@@ -68,6 +72,11 @@ void describe_disconnected(const View& view, const std::string& mirror, Problem&
 
 void describe_diskless(const MirrorCopy& copy, Problem& problem) {
   const model::MirrorReport report = report_of(copy);
+  if (report.disk_fault == model::disk_fault::kUnreadable) {
+    problem.text += " has lost its disk during a resync; it tries to attach it again";
+    problem.advice = "do not replace that disk, because it has the only complete copy";
+    return;
+  }
   problem.command = cat("systole mirror replace ", copy.mirror, " ", copy.node, " ");
   if (report.disk_fault == model::disk_fault::kOlder) {
     problem.text += cat(" does not use ", report.found_disks,
@@ -235,7 +244,7 @@ Found find_split_brain(const View& view, const MirrorCopy& copy) {
 }
 
 Found find_lagging_copy(const View& view, const MirrorCopy& copy) {
-  if (copy.is_current()) return {};
+  if (copy.is_current() || avoids_resync(copy)) return {};
   const model::MirrorReport report = report_of(copy);
   Problem problem{.text = cat("The copy of the mirror ", place_of(copy)),
                   .node = copy.node,
@@ -269,6 +278,13 @@ Found find_unfit_disk(const View&, const MirrorCopy& copy) {
     return of_copy(copy, {.text = disk + " has another file system, and is not promoted",
                           .advice = cat("to attach the right disk, run systole drain ", copy.node,
                                         " and systole resume ", copy.node)});
+  }
+  if (avoids_resync(copy)) {
+    return of_copy(
+        copy,
+        {.text = disk + " has failed during two resyncs, so the only complete copy serves alone",
+         .advice = cat("make a backup now; rewrite the sectors that journalctl -k names on ",
+                       copy.node, ", and then run drbdadm connect ", copy.mirror, " there")});
   }
   if (report.disk_fault != model::disk_fault::kSectors) return {};
   return of_copy(copy, {.text = disk + " has larger sectors than its file system allows",

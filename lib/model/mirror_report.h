@@ -31,6 +31,9 @@ inline constexpr std::string_view kForeign = "foreign";
 inline constexpr std::string_view kOlder = "older";
 /// The disk's sectors are larger than those of the file system.
 inline constexpr std::string_view kSectors = "sectors";
+/// The disk has the only complete copy, and has failed during a resync. If the copy has a disk, it
+/// has failed twice, and stays disconnected.
+inline constexpr std::string_view kUnreadable = "unreadable";
 }  // namespace disk_fault
 
 /// The values of MirrorReport::link_fault.

@@ -40,6 +40,14 @@ def failing(node: MirrorNode) -> contextlib.AbstractContextManager[None]:
     return changed(node, load_command(node, "error"), load_command(node, WORKING))
 
 
+def bad_block(node: MirrorNode) -> contextlib.AbstractContextManager[None]:
+    """One block near the end of the file system fails. No file uses it."""
+    size = int((node.directory / "sectors").read_text())
+    at = size - 4 * SECTORS_PER_MIB
+    table = f"0 {at} {WORKING}\\n{at} 8 error\\n{at + 8} {size - at - 8} linear /dev/ubdb {at + 8}\\n"
+    return changed(node, f"printf '{table}' | dmsetup load data && {RESUME}", load_command(node, WORKING))
+
+
 def slow(node: MirrorNode, milliseconds: int = 200) -> contextlib.AbstractContextManager[None]:
     """Each request takes this much longer."""
     return changed(node, load_command(node, f"delay /dev/ubdb 0 {milliseconds}"), load_command(node, WORKING))

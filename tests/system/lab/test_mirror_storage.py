@@ -38,6 +38,19 @@ class Storage(MirrorTest):
                 self.clients.wait_for_commits()
             self.assert_whole()
 
+    def test_a_bad_block_of_the_only_copy_ends_the_resyncs(self):
+        """Each resync makes DRBD drop the disk below the service. After two, the service runs until a person acts."""
+        with mirror_disks.bad_block(self.primary):
+            self.standby.run("drbdadm invalidate db")
+            self.assertIn("drbdadm connect db", self.wait_for_problem(self.standby, "mirror_disk_unfit")["message"])
+            self.clients.wait_for_commits()
+            time.sleep(30)
+            self.assertEqual(self.primary.copies()[0].connection, "StandAlone")
+            self.assertNotIn("mirror replace", self.standby.ask("systole status"))
+            self.clients.wait_for_commits()
+        self.primary.run("drbdadm connect db")
+        self.assert_whole()
+
     def test_killed_watchers_are_replaced(self):
         """The primary needs both to write without its link."""
         with mirror_network.broken_replication(self.site):

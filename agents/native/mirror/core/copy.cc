@@ -25,20 +25,21 @@ Decision Copy::step(const Observation& seen, const Limits& limits, Request reque
   if (request == Request::kPause) repairs_.pause(seen.now);
   if (request == Request::kPause) rollback_.prepare_stop(seen.now);
   if (request == Request::kRelease) repairs_.release();
+  if (request == Request::kRelease) source_failures_.allow_one_more();
   if (request == Request::kConsent) consent(seen);
   if (request == Request::kDiscard) rollback_.discard();
   observe(seen);
 
-  const Repairs::Findings findings{.is_stalled = stall_.is_stalled(),
-                                   .has_split_brain = has_split_brain(seen),
-                                   .may_write_alone = may_write_alone(seen),
-                                   .takes_over = takes_over(seen),
-                                   .may_connect = rollback_.finding() == Rollback::kNone &&
-                                                  running_.elapsed() >= kComparisonTime,
-                                   .has_gone_back = rollback_.has_gone_back(),
-                                   .needs_invalidation = rollback_.needs_invalidation(),
-                                   .is_link_unfit = link_.drops_large_packets(),
-                                   .write_wait = writes_.waiting_time()};
+  const Repairs::Findings findings{
+      .is_stalled = stall_.is_stalled(),
+      .has_split_brain = has_split_brain(seen),
+      .may_write_alone = may_write_alone(seen),
+      .takes_over = takes_over(seen),
+      .may_connect = may_connect() && running_.elapsed() >= kComparisonTime,
+      .has_gone_back = rollback_.has_gone_back(),
+      .needs_invalidation = rollback_.needs_invalidation(),
+      .is_link_unfit = link_.drops_large_packets(),
+      .write_wait = writes_.waiting_time()};
   Decision decision{.state = state_of(seen),
                     .report = report_of(seen),
                     .message = message_of(seen),
@@ -50,7 +51,8 @@ Decision Copy::step(const Observation& seen, const Limits& limits, Request reque
                     .question = witness_rule_.question(),
                     .count = rollback_.wanted_count(),
                     .rollback = rollback_.finding(),
-                    .wants_link_test = link_.wants_test()};
+                    .wants_link_test = link_.wants_test(),
+                    .source_failures = source_failures_.count()};
   if (decision.job == Job::kNone && stall_.is_steady() &&
       verification_.take_turn(seen, limits.verify_days)) {
     decision.job = Job::kVerify;
@@ -77,6 +79,7 @@ void Copy::consent(const Observation& seen) {
 void Copy::observe(const Observation& seen) {
   const DrbdState& drbd = seen.drbd;
   stall_.observe(seen.activity, seen.now);
+  source_failures_.observe(drbd);
   writes_.observe(seen);
   link_.observe(seen, writes_);
   verification_.observe(seen, is_held(seen.now));
@@ -228,6 +231,9 @@ model::MirrorReport Copy::report_of(const Observation& seen) {
     report.is_low_on_space = is_low_on_space_;
     report.has_file_system_errors = seen.file_system->has_errors;
   }
+  if (drbd.disk == DiskState::kDiskless ? source_failures_.count() > 0
+                                        : source_failures_.forbid_resync() && !drbd.is_linked())
+    report.disk_fault = model::disk_fault::kUnreadable;
   if (drbd.link == Link::kVerifying) report.verify_percent = Verification::percent(drbd);
   if (drbd.is_in_sync() && drbd.out_of_sync_kib > 0) report.differing_kib = drbd.out_of_sync_kib;
   return report;
@@ -250,7 +256,7 @@ Answer Copy::answer_to(const Observation& seen, Request request) const {
       if (drbd.is_primary || may_write_alone(seen) || is_complete(seen)) return Answer::kYes;
       return seen.cluster.is_known ? Answer::kNo : Answer::kWait;
     case Request::kConnect:
-      return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kNo;
+      return may_connect() ? Answer::kYes : Answer::kNo;
     case Request::kDiscard:
       return rollback_.finding() == Rollback::kNone ? Answer::kYes : Answer::kWait;
     case Request::kPause:

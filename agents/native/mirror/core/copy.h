@@ -49,13 +49,18 @@ struct Decision {
   std::optional<WriteCount> count{};              ///< to be stored
   Rollback rollback = Rollback::kNone;
   bool wants_link_test = false;
+  int source_failures = 0;  ///< to be stored
 };
 
 /// All decisions about the copy of a mirror on this node.
 class Copy {
  public:
-  Copy(const std::string& run_id, VerifyRecord record)
-      : window_rule_(run_id), rollback_(run_id), verification_(record) {}
+  /// `source_failures` is the last Decision::source_failures of this boot.
+  Copy(const std::string& run_id, VerifyRecord record, int source_failures = 0)
+      : window_rule_(run_id),
+        rollback_(run_id),
+        source_failures_(source_failures),
+        verification_(record) {}
 
   Decision step(const Observation& seen, const Limits& limits, Request request = Request::kNone);
 
@@ -72,6 +77,9 @@ class Copy {
   bool may_write_alone(const Observation& seen) const;
   bool can_serve(const Observation& seen) const;
   bool is_barred_by_rollback() const { return rollback_.has_gone_back() && !has_consent_; }
+  bool may_connect() const {
+    return rollback_.finding() == Rollback::kNone && !source_failures_.forbid_resync();
+  }
   bool takes_over(const Observation& seen) const;
   bool has_split_brain(const Observation& seen) const;
   bool wants_fencing(const Observation& seen, const Limits& limits) const;
@@ -85,6 +93,7 @@ class Copy {
   WitnessRule witness_rule_;
   RollbackDetector rollback_;
   Repairs repairs_;
+  SourceFailures source_failures_;
   StallDetector stall_;
   WriteWatch writes_;
   LinkCheck link_;

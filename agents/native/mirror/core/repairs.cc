@@ -28,6 +28,13 @@ void BrokenResyncs::observe(const Observation& seen) {
   }
 }
 
+void SourceFailures::observe(const DrbdState& drbd) {
+  if (drbd.is_in_sync()) count_ = 0;
+  if (std::exchange(had_data_, drbd.is_up_to_date()) && drbd.disk == DiskState::kDiskless &&
+      drbd.is_linked() && drbd.peer_disk == DiskState::kInconsistent)
+    ++count_;
+}
+
 bool Backoff::take_turn(Milliseconds now) {
   if (now < next_) return false;
   if (now > next_ + longest_) pause_ = shortest_;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -45,6 +46,27 @@ class BrokenResyncs {
   bool is_resyncing_ = false;
   int count_ = 0;
   Milliseconds paused_until_{};
+};
+
+/// Counts how often the disk has failed as the source of a resync, since the copies were last
+/// equal.
+///
+/// DRBD drops a disk at its first read error, even the only complete one, and the service then
+/// fails. A resync reads blocks that the service never needs, so each new one would end the same
+/// way.
+class SourceFailures {
+ public:
+  explicit SourceFailures(int count) : count_(count) {}
+
+  void observe(const DrbdState& drbd);
+  /// The first failure may have been that of a cable or a path.
+  bool forbid_resync() const { return count_ > 1; }
+  void allow_one_more() { count_ = std::min(count_, 1); }
+  int count() const { return count_; }
+
+ private:
+  int count_;
+  bool had_data_ = false;
 };
 
 /// Chooses the repairs that cannot lose a write. DRBD itself chooses the direction of a resync,

@@ -56,7 +56,7 @@ void DiskFollower::follow(const Observation& seen) {
 
 void DiskFollower::complete(model::MirrorReport& report) const {
   report.disk = finding_.disk;
-  report.disk_fault = finding_.disk_fault;
+  if (!finding_.disk_fault.empty()) report.disk_fault = finding_.disk_fault;
   report.found_disks = finding_.found_disks;
   report.untested_driver = untested_driver_;
 }

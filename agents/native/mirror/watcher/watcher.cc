@@ -76,6 +76,16 @@ std::optional<VerifyRecord> read_record(const std::string& mirror) {
   return record;
 }
 
+/// The file outlasts a restart of the resource, which often follows such a failure.
+std::string failures_path(const std::string& mirror) {
+  return run_path(mirror, "source-failures-1");
+}
+
+int read_source_failures(const std::string& mirror) {
+  return base::parse_integer<int>(native::read_file(failures_path(mirror)).value_or(""))
+      .value_or(0);
+}
+
 class Watcher {
  public:
   Watcher(daemon::EventLoop& loop, std::string mirror, Settings settings)
@@ -83,7 +93,9 @@ class Watcher {
         mirror_(std::move(mirror)),
         settings_(std::move(settings)),
         saved_(read_record(mirror_)),
-        copy_(base::cat(std::random_device()()), saved_.value_or(VerifyRecord())),
+        copy_(base::cat(std::random_device()()), saved_.value_or(VerifyRecord()),
+              read_source_failures(mirror_)),
+        last_{.source_failures = read_source_failures(mirror_)},
         events_(loop, mirror_, [this] { step(); }),
         counts_(mirror_, settings_.peer),
         probe_(settings_.minor.value_or(0)),
@@ -215,6 +227,9 @@ class Watcher {
     if (decision.job != Job::kNone) run(decision.job);
     if (decision.report.is_frozen) thaw_for_stop(decision.report.directory);
     save_record();
+    if (decision.source_failures != last_.source_failures)
+      warn_if_failed(
+          native::replace_file(failures_path(mirror_), base::cat(decision.source_failures)));
     last_ = std::move(decision);
     return last_.answer;
   }

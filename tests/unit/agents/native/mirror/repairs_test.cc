@@ -61,6 +61,31 @@ TEST_F(Repairing, StaysDisconnectedForAWhile_AfterTwoBrokenResyncs) {
   EXPECT_EQ(primary.last.job, Job::kConnect);
 }
 
+TEST_F(Repairing, StaysDisconnected_AfterTheSourceOfTwoResyncsHasFailed) {
+  const auto fail_resync = [&] {
+    primary.seen.drbd = {.link = Link::kSyncSource,
+                         .disk = DiskState::kUpToDate,
+                         .peer_disk = DiskState::kInconsistent};
+    primary.step();
+    primary.seen.drbd = {.link = Link::kEstablished, .peer_disk = DiskState::kInconsistent};
+    primary.step();
+    EXPECT_EQ(primary.last.report.disk_fault, model::disk_fault::kUnreadable);
+    primary.seen.drbd = {.disk = DiskState::kUpToDate, .peer_disk = DiskState::kOutdated};
+    primary.jobs.clear();
+    pass(400);
+  };
+  fail_resync();
+  EXPECT_FALSE(times_of(primary, Job::kConnect).empty());
+  EXPECT_EQ(primary.last.report.disk_fault, "");
+  fail_resync();
+  EXPECT_TRUE(times_of(primary, Job::kConnect).empty());
+  EXPECT_EQ(primary.last.report.disk_fault, model::disk_fault::kUnreadable);
+  primary.step(Request::kConnect);
+  EXPECT_EQ(primary.last.answer, Answer::kNo);
+  primary.step(Request::kRelease);
+  EXPECT_EQ(primary.last.job, Job::kConnect);
+}
+
 TEST_F(Repairing, WaitsForAPerson_InASplitBrain) {
   lose_link();
   primary.seen.drbd.link = standby.seen.drbd.link = Link::kStandAlone;
