@@ -9,6 +9,7 @@
 #include <climits>
 #include <ranges>
 
+#include "crmd/observer/follow/core/scope.h"
 #include "crmd/observer/follow/installer.h"
 #include "crmd/observer/jobs/core/job_files.h"
 #include "crmd/survey/core/paths.h"
@@ -171,11 +172,17 @@ bool NodeTree::is_data(const std::string& key) {
 }
 
 std::vector<std::string> NodeTree::package_paths(const std::string& key) {
-  const std::size_t end = key.find('/', std::string_view("/etc/").size());
-  const std::string top = key.substr(0, end);
-  if (!lies_in_any(key, "/etc /opt")) return {};
-  // Looking each file of a large application up would take minutes.
-  if (lies_in(key, "/opt")) return {top};
+  const auto entry_of = [&](std::string_view root) {
+    return key.substr(0, key.find('/', root.size() + 1));
+  };
+  for (const std::string_view root : kRootsSharedWithPackages) {
+    // Looking each file of a large application up would take minutes.
+    if (lies_in(key, root)) return {entry_of(root)};
+    // Such a folder is missing without the package, and must not be copied then.
+    if (lies_in(root, key) && key.size() > std::string_view("/usr").size()) return {key};
+  }
+  if (!lies_in(key, "/etc")) return {};
+  const std::string top = entry_of("/etc");
   std::vector<std::string> paths = {key};
   // A link to a file that the other node lacks can keep a server from starting there.
   if (const Disk::Resolved real = disk().resolve(key); !real.links.empty())

@@ -77,8 +77,10 @@ bool Scope::covers(std::string_view key) const {
 }
 
 std::set<std::string> usual_roots() {
-  return {"/etc",       "/home/*/.ssh/authorized_keys", "/opt",    "/srv",
-          "/usr/local", "/var/spool/cron/crontabs",     "/var/www"};
+  std::set<std::string> roots = {"/etc",       "/home/*/.ssh/authorized_keys", "/srv",
+                                 "/usr/local", "/var/spool/cron/crontabs",     "/var/www"};
+  for (const std::string_view each : kRootsSharedWithPackages) roots.emplace(each);
+  return roots;
 }
 
 void append_scope(const Scope& scope, std::string& text) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -36,6 +37,10 @@ struct Scope {
 
   bool operator==(const Scope&) const = default;
 };
+
+/// In these folders, each entry is either a package's or the administrator's.
+inline constexpr std::array<std::string_view, 3> kRootsSharedWithPackages = {
+    "/opt", "/usr/lib/cgi-bin", "/usr/share/nginx/html"};
 
 /// The roots of every cluster.
 std::set<std::string> usual_roots();
