@@ -188,6 +188,11 @@ void Observer::describe_services(Survey& survey) {
         describe_service(survey, service, Caller::kDaemon, memories_.of(service.name));
     if (!watches_all_ && has_watched_members(service))
       profile.needs.note_gap("fanotify cannot watch all file systems of " + profile.node);
+    for (auto& each :
+         judge_serving_node(service, profile, jobs_.state_of(survey, service.name), {})) {
+      if (!std::ranges::contains(profile.findings, each.subject, &model::ReadinessFinding::subject))
+        profile.findings.push_back(std::move(each));
+    }
     served_.push_back(own_readiness(profile));
     profile.findings.clear();
     folders_.merge(profile.folders);

@@ -142,6 +142,9 @@ base::Result<std::vector<std::string>> jobs_in(const Words& words) {
   std::set<std::string> jobs;
   for (const std::string& word : words.values(kJob)) {
     if (word == kNoJob) continue;
+    if (observer::is_path_unit(word))
+      return {base::Errc::kUsage,
+              "a path unit starts and stops with its service; use --unit " + word};
     if (!observer::form_of_job(*jobs.insert(job_called(word)).first)) {
       return {base::Errc::kUsage,
               base::cat("'", word,
@@ -209,10 +212,14 @@ void propose_jobs(Service& service, Nodes& nodes, Work& work) {
   for (const std::string_view line : model::rows_after(observer::kGateHeading, answer)) {
     const model::Row row(line);
     if (std::ranges::contains(service.jobs, row[0])) continue;
-    const JobCopies copies = read_copies(row[0], home, nodes);
-    if (copies.empty() || !copies.front().check_usable()) continue;
     const std::string reason =
         base::cat("The job ", row[0], " seems to belong to ", service.name, ", because ", row[1]);
+    if (observer::is_path_unit(row[0])) {
+      work.warnings.insert(base::cat(reason, ". To let it move too, add --unit ", row[0], "."));
+      continue;
+    }
+    const JobCopies copies = read_copies(row[0], home, nodes);
+    if (copies.empty() || !copies.front().check_usable()) continue;
     if (const std::string clause = objection_to_job(copies); !clause.empty()) {
       work.warnings.insert(base::cat(reason, ". It is left out: ", clause, "."));
       continue;

@@ -5,7 +5,7 @@ systole_core_library(crmd_observer_jobs_core
 )
 
 systole_library(crmd_observer_jobs
-  SOURCES assignments.cc gate_server.cc job_survey.cc jobs.cc
+  SOURCES assignments.cc gate_server.cc job_state.cc job_survey.cc jobs.cc
   DEPS crmd_observer_jobs_core crmd_survey lib_client lib_cluster
 )
 

@@ -92,7 +92,7 @@ void add_called_scripts(JobFacts& job) {
 Unit JobSurvey::show(const std::string& unit) {
   constexpr const char* kProperties =
       "Id,Triggers,PartOf,BindsTo,Transient,FragmentPath,User,ExecStart,WorkingDirectory,"
-      "Requires,After,ControlGroup";
+      "Requires,After,ControlGroup,Paths,StateDirectory";
   return Unit(
       queries_
           .ask({{"systemctl", "show", "--property", kProperties, "--", unit}, kJobAnswerLifetime})
@@ -147,20 +147,21 @@ std::set<std::string> JobSurvey::list() {
   for (const std::string& path : paths) jobs.insert(job_of_file(path));
   for (const std::string& path : entries_of("/etc/systemd/system/timers.target.wants"))
     jobs.emplace(name_of(path));
-  jobs.merge(active_timers());
+  jobs.merge(active_units("timer"));
   std::erase_if(jobs, [](const std::string& each) { return !form_of_job(each); });
+  jobs.merge(active_units("path"));
   return jobs;
 }
 
-std::set<std::string> JobSurvey::active_timers() {
-  std::set<std::string> timers;
+std::set<std::string> JobSurvey::active_units(const std::string& type) {
+  std::set<std::string> units;
   const std::string active = queries_
-                                 .ask({{"systemctl", "list-units", "--type=timer", "--state=active",
-                                        "--plain", "--no-legend", "--full"}})
+                                 .ask({{"systemctl", "list-units", "--type=" + type,
+                                        "--state=active", "--plain", "--no-legend", "--full"}})
                                  .value_or("");
   for (const std::string_view line : base::split(active, "\n"))
-    timers.emplace(line.substr(0, line.find(' ')));
-  return timers;
+    units.emplace(line.substr(0, line.find(' ')));
+  return units;
 }
 
 bool JobSurvey::is_cron_stopped() {
@@ -185,9 +186,10 @@ std::string JobSurvey::examine_timer(JobFacts& job) {
     return "";
   const Unit unit = show(name);
   job.users = {unit.value("User")};
-  job.text =
-      base::cat(base::join(unit.values("ExecStart"), "\n"), "\n", unit.value("WorkingDirectory"),
-                " ", unit.value("Requires"), " ", unit.value("After"));
+  job.text = base::cat(base::join(unit.values("ExecStart"), "\n"), "\n",
+                       unit.value("WorkingDirectory"), " ", unit.value("Requires"), " ",
+                       unit.value("After"), " ", base::join(timer.values("Paths"), " "));
+  for (const std::string& each : unit.related("StateDirectory")) job.text += " /var/lib/" + each;
   job.is_gated = !small_text(gate_drop_in_path(name)).empty();
   return shipper_of(unit.value("FragmentPath")).empty() ? ""
                                                         : shipper_of(timer.value("FragmentPath"));

@@ -13,9 +13,10 @@ namespace systole::observer {
 /// Finds the jobs of this node, and the marks of a service.
 class JobSurvey {
  public:
-  /// The names of the files of cron, and of the timers that run or are enabled.
+  /// The names of the files of cron, of the timers that run or are enabled, and of the active path
+  /// units. A path unit is examined like a timer, but joins a service as a member.
   std::set<std::string> list();
-  std::set<std::string> active_timers();
+  std::set<std::string> active_units(const std::string& type);
   /// Its text is empty if it runs nothing, or cannot be a job of a service.
   JobFacts examine(const std::string& job);
   ServiceMarks marks_of(std::string name, const std::vector<std::string>& units,

@@ -15,6 +15,7 @@
 #include "crmd/observer/jobs/core/gate_text.h"
 #include "crmd/observer/jobs/core/job_files.h"
 #include "crmd/observer/jobs/gate_server.h"
+#include "crmd/observer/jobs/job_state.h"
 #include "crmd/observer/jobs/job_survey.h"
 #include "crmd/survey/core/gap.h"
 #include "crmd/survey/core/paths.h"
@@ -118,6 +119,7 @@ class Jobs::Keeper {
     assignments_.expire();
   }
   std::set<std::string> programs();
+  std::vector<LocalData> state_of(Survey& survey, const std::string& service);
   void add_findings(const std::vector<Service>& services, model::ReadinessReport& report);
 
  private:
@@ -301,7 +303,7 @@ std::optional<std::string> Jobs::Keeper::serve(std::uint64_t ticket, uid_t user,
 
 std::optional<JobFacts> Jobs::Keeper::free_job(const std::string& job) {
   if (assignments_.place_of(job) != ServicePlace::kNoService || assignments_.is_member(job) ||
-      (form_of_job(job) == JobForm::kTimer && assignments_.is_member(survey_.unit_of_timer(job))))
+      (file_of_job(job).empty() && assignments_.is_member(survey_.unit_of_timer(job))))
     return {};
   JobFacts facts = survey_.examine(job);
   return facts.text.empty() ? std::nullopt : std::optional(std::move(facts));
@@ -318,9 +320,9 @@ std::string Jobs::Keeper::propose(const std::vector<std::string_view>& rows) {
   const ServiceMarks marks = survey_.marks_of(values["propose"].front(), units, values["folder"]);
   std::string answer(kGateHeading);
   for (const std::string& job : survey_.list()) {
-    const bool is_trigger = std::ranges::contains(units, job) ||
-                            (form_of_job(job) == JobForm::kTimer &&
-                             std::ranges::contains(units, survey_.unit_of_timer(job)));
+    const bool is_trigger =
+        std::ranges::contains(units, job) ||
+        (file_of_job(job).empty() && std::ranges::contains(units, survey_.unit_of_timer(job)));
     const auto facts = is_trigger ? std::nullopt : free_job(job);
     const std::string reason = facts ? reason_to_attribute(*facts, marks) : "";
     if (!reason.empty()) model::append_row({job, reason}, answer);
@@ -348,7 +350,7 @@ void Jobs::Keeper::add_failures(model::ReadinessFindings& findings) {
 void Jobs::Keeper::add_obstacles(model::ReadinessFindings& findings) {
   const std::string rule(model::readiness_rule::kJobFailed);
   const std::string& node = assignments_.node_name();
-  const std::set<std::string> timers = survey_.active_timers();
+  const std::set<std::string> timers = survey_.active_units("timer");
   bool needs_cron = false;
   for (const auto& [job, service] : assignments_.jobs()) {
     if (form_of_job(job) == JobForm::kTimer) {
@@ -402,8 +404,8 @@ model::ReadinessFinding Jobs::Keeper::unassigned(const JobFacts& job,
   return {std::string(model::readiness_rule::kJobUnassigned), job.name,
           cat("The job ", job.name, " on ", assignments_.node_name(), " belongs to no service",
               job.is_gated ? ", and does not run" : "", hint),
-          cat("systole service change ", base::shell_quote(owner->name), " --job ",
-              base::shell_quote(job.name))};
+          cat("systole service change ", base::shell_quote(owner->name),
+              is_path_unit(job.name) ? " --unit " : " --job ", base::shell_quote(job.name))};
 }
 
 std::set<std::string> Jobs::Keeper::programs() {
@@ -422,6 +424,14 @@ std::set<std::string> Jobs::Keeper::programs() {
     }
   }
   return paths;
+}
+
+std::vector<LocalData> Jobs::Keeper::state_of(Survey& survey, const std::string& service) {
+  std::vector<LocalData> found;
+  for (const auto& [job, owner] : auto(assignments_.jobs())) {
+    if (owner == service) found.append_range(find_job_state(survey, survey_.examine(job)));
+  }
+  return found;
 }
 
 void Jobs::Keeper::add_findings(const std::vector<Service>& services,
@@ -469,6 +479,10 @@ void Jobs::refresh() {
 
 void Jobs::add_findings(const std::vector<Service>& services, model::ReadinessReport& report) {
   if (keeper_) keeper_->add_findings(services, report);
+}
+
+std::vector<LocalData> Jobs::state_of(Survey& survey, const std::string& service) {
+  return keeper_ ? keeper_->state_of(survey, service) : std::vector<LocalData>();
 }
 
 std::set<std::string> Jobs::programs() {

@@ -52,6 +52,7 @@ struct LocalData {
   std::string path;
   /// A file in the directory, a project's container, a volume's name, or a guest that can move it.
   std::string detail{};
+  std::string job{};  ///< that keeps these data; empty for those of the members
 };
 
 /// The findings that hold for every standby. `listeners` are all those of the service.

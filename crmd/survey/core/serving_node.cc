@@ -45,9 +45,11 @@ std::string move_volumes_command(const Service& service, const std::string& moun
 
 model::ReadinessFinding describe_local_data(const Service& service, const std::string& node,
                                             const std::string& mount, const LocalData& data) {
+  const std::string keeper =
+      data.job.empty() ? service.name : cat("The job ", data.job, " of ", service.name);
   model::ReadinessFinding finding{
       std::string(model::readiness_rule::kDataOutside), data.path,
-      cat(service.name, " keeps data in ", data.path, ", which would stay on ", node), "", node};
+      cat(keeper, " keeps data in ", data.path, ", which would stay on ", node), "", node};
   const std::string on_mount = mount.empty() ? "on a mirror" : "below " + mount;
   switch (data.kind) {
     case LocalData::Kind::kLikelyDirectory:

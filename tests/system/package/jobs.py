@@ -1,5 +1,6 @@
 """The cron jobs and timers of a service run on its node only, and once for each due time."""
 
+import re
 import time
 
 from tests.harness import examples, rack
@@ -189,6 +190,36 @@ def private_files(site: rack.Rack) -> None:
     machines.wait_until(lambda: first.succeeds("cat", *files), 200, "the files are copied")
 
 
+def local_state(site: rack.Rack) -> None:
+    """A job's state is reported before its first run. Its backups and the files of packages are not."""
+    second = site.nodes[1]
+    second.run("install -d /var/lib/export /var/lib/nightly-backup && touch /var/lib/export/last /var/lib/nightly-backup/1")
+    second.put("/etc/cron.d/export", "0 3 1 1 * root ls /var/lib /var/lib/dpkg /var/lib/nightly-backup >/var/lib/export/last\n")
+    second.run(f"systole service change web --job /etc/cron.d/export {FORCED}")
+    text = "The job /etc/cron.d/export of web keeps data in /var/lib/export, which would stay on node2"
+    machines.wait_until(lambda: text in str(second.status()), 200, "the state is reported")
+    scenarios.expect(set(re.findall(r"keeps data in ([^,]*),", str(second.status()))), {"/var/lib/export"}, "the folders")
+    second.run("systole service change web --remove /etc/cron.d/export --yes")
+
+
+def path_unit(site: rack.Rack) -> None:
+    """A path unit is reported, and moves with the service after the repair. A CGI script follows."""
+    first, second = site.nodes
+    second.put("/usr/lib/cgi-bin/phones", "#!/bin/sh\n")
+    second.run("mkdir /srv/inbox")
+    second.put("/etc/systemd/system/import.path", "[Path]\nDirectoryNotEmpty=/srv/inbox\n[Install]\nWantedBy=paths.target\n")
+    second.put("/etc/systemd/system/import.service", "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'rm /srv/inbox/*; record import'\n")
+    second.run("systemctl daemon-reload && systemctl enable --now import.path")
+    second.expect_exit("systole service change web --job import.path --yes", 64, "use --unit import.path")
+    second.expect_exit(await_problems(second, "job-unassigned:import.path")["job-unassigned:import.path"] + " --yes", 0)
+    await_problems(second)
+    machines.wait_until(lambda: first.succeeds("ls -d /usr/lib/cgi-bin/phones /srv/inbox"), 200, "the files have followed")
+    for node in (first, second):
+        node.run(f"systole move web {node.name} {FORCED} && touch /srv/inbox/order")
+        machines.wait_until(lambda node=node: not node.succeeds("test -e /srv/inbox/order"), 60, f"the import on {node.name}")
+    scenarios.expect(first.ask("systemctl is-active import.path").strip(), "inactive", "the path unit on the standby")
+
+
 def way_back(site: rack.Rack) -> None:
     """One node keeps the jobs, as they were written."""
     first, second = site.nodes
@@ -201,7 +232,7 @@ def way_back(site: rack.Rack) -> None:
     expect_runs(site, "node2")
 
 
-PARTS = (proposal, move, persistent_timer, power_cut, edits, findings, private_files, way_back)
+PARTS = (proposal, move, persistent_timer, power_cut, edits, findings, private_files, local_state, path_unit, way_back)
 
 
 def follow_service(lab: scenarios.Lab) -> None:

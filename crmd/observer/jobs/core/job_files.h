@@ -28,6 +28,9 @@ enum class JobForm : unsigned char {
 
 /// Nothing if `job` is no name of a job, or names a file that cron ignores.
 std::optional<JobForm> form_of_job(std::string_view job);
+inline bool is_path_unit(std::string_view job) {
+  return job.ends_with(".path") && !job.contains('/') && !job.starts_with(kCrontabPrefix);
+}
 /// Empty for a timer.
 std::string file_of_job(std::string_view job);
 /// Empty if cron does not run that file.
