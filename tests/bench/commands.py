@@ -65,10 +65,11 @@ def more_services(count, seed):
 
 
 def install_agent(root):
-    """Before the first boot of a machine."""
+    """Before the first boot of a machine. The nodes must be equal, and the agent must keep no data, or a drill would fail."""
+    root.file("/etc/default/systole-dashboard").write_text("OPTIONS=--allow-actions\n")
     agent = scale_cluster.AGENT.read_text(encoding="utf-8")
-    root.file(scale_cluster.AGENT_PATH).write_text(agent.replace("/srv/scale", "/var/lib/scale"))
-    scale_cluster.make_folder(root.file("/var/lib/scale"))
+    root.file(scale_cluster.AGENT_PATH).write_text(agent.replace("/srv/scale", "/var/cache/scale"))
+    scale_cluster.make_folder(root.file("/var/cache/scale"))
 
 
 class Timer:
@@ -104,7 +105,6 @@ class Timer:
         self.node.run("cibadmin --modify --allow-create --scope configuration --xml-file /root/more.xml")
         self.time("service add --unit", f"systole service add web --address 10.99.9.100 --unit nginx {FORCED}")
         self.node.run(f"systole move web node1 {FORCED} && echo hacluster:secret | chpasswd && "
-                      "echo OPTIONS=--allow-actions >/etc/default/systole-dashboard && "
                       "systemctl start systole-actions.socket systole-dashboard && "
                       "cibadmin --query >/root/cib.xml && systole config show >/root/services.yaml", timeout=900)
         self.site.wait(lambda: self.node.run("systole files", check=False).returncode in (0, 2), "the files are compared", 900)
