@@ -264,6 +264,19 @@ def drill_of_fencing(site: sites.ServerSite) -> None:
     sudo(second, "check --no-ssh", 1, "drill-failed")
 
 
+def drill_with_new_problem(site: sites.ServerSite) -> None:
+    """It does not wait for its timeout if only a person can end the problem."""
+    first, second = site.nodes
+    wait_for(first, "status", "healthy")
+    with begin_drill(first, ""):
+        machines.wait_until(lambda: page(site) == "node2", 60, "the drill has moved the service")
+        sudo(second, "maintenance on fence-node1-ipmilan --yes")
+        machines.wait_until(lambda: "maintenance off" in second.ask("systole drill --last"), 600, "the drill has failed")
+    sudo(second, "maintenance off fence-node1-ipmilan --yes")
+    sudo(second, f"move web node1 {FORCED}")
+    expect_nothing_left(first)
+
+
 def move_after_drill(site: sites.ServerSite) -> None:
     """The drill's guards live for another second, and must leave the next command's constraint alone."""
     for _ in site.nodes:
@@ -280,6 +293,7 @@ def drills(lab: scenarios.Lab) -> None:
         sudo(site.nodes[0], "fence test", 0, "fence-node2-ipmilan")
         sudo(site.nodes[0], "fence remove fence-node2-ipmilan --yes", 3, "node2 could no longer be fenced")
         drill_of_services(site)
+        drill_with_new_problem(site)
         move_after_drill(site)
         drill_with_firewalls(site)
         drill_of_fencing(site)

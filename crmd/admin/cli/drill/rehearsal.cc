@@ -24,6 +24,8 @@ using Clock = std::chrono::steady_clock;
 /// A service that crashes right after its start must not pass.
 constexpr std::chrono::seconds kObservation{3};
 constexpr std::chrono::milliseconds kBetweenScenes{500};
+/// The observers compare the nodes three times in this time.
+constexpr std::chrono::seconds kLongestStaleFinding{100};
 constexpr int kCommitAttempts = 20;
 constexpr std::string_view kFenceBanInfix = "no-fencing-";
 
@@ -147,11 +149,16 @@ Result<void> Rehearsal::await(base::Milliseconds patience,
   }
 }
 
-/// A mirror or a replica may first have to catch up.
+/// A mirror or a replica may first have to catch up. A problem that names its repair does not end
+/// by waiting, unless it is from before the move.
 Result<void> Rehearsal::await_health() const {
-  const auto is_healthy = [](const Scene& scene) -> Result<void> {
+  const auto is_healthy = [start = Clock::now()](const Scene& scene) -> Result<void> {
     if (auto calm = expect_no_failure(scene.view); !calm || scene.view.problems.empty())
       return calm;
+    for (const auto& each : scene.view.problems) {
+      if (!each.command.empty() && since(start) > kLongestStaleFinding)
+        return {Errc::kUnsafe, each.message};
+    }
     return {Errc::kTimeout, scene.view.problems.front().message};
   };
   const auto silence = std::min<base::Milliseconds>(timeout_, std::chrono::seconds(30));
