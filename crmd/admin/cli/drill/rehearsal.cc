@@ -77,6 +77,11 @@ Result<void> remove_all_but_fence_bans(xml::Element configuration) {
   return {};
 }
 
+bool runs_on(const policy::view::View& view, const change::Subject& subject,
+             const std::string& node) {
+  return change::has_arrived(view, subject, {.node = node, .promoted_role = subject.is_promotable});
+}
+
 /// The first problem that will not go away by itself.
 Result<void> expect_no_failure(const policy::view::View& view) {
   for (const policy::view::Problem& each : view.problems) {
@@ -181,8 +186,7 @@ Result<void> Rehearsal::move(const std::string& service, const std::string& node
   const auto view = change::read_view(source_);
   const auto subject = view ? change::find_subject(*view, service) : view.error();
   if (!subject) return subject.error();
-  if (change::has_arrived(*view, *subject, {.node = node, .promoted_role = subject->is_promotable}))
-    return {};
+  if (runs_on(*view, *subject, node)) return {};
   const change::TemporaryLocation location = change::steer_towards(source_, *subject, node);
   say_(cat("Moving ", service, " to ", node, "."));
   Result<void> done = change(change::set_temporary(timeout_, service, location).edit,
@@ -269,8 +273,13 @@ Result<void> Rehearsal::hand_over(const std::string& heir) {
 }
 
 Result<void> Rehearsal::move_all_home() {
+  auto view = change::read_view(source_);
   for (const auto& [service, node] : record_.homes) {
+    const auto subject = view ? change::find_subject(*view, service) : view.error();
+    if (!subject) return subject.error();
+    if (runs_on(*view, *subject, node)) continue;
     if (auto done = move(service, node); !done) return done;
+    view = change::read_view(source_);
   }
   return {};
 }
