@@ -46,6 +46,8 @@ std::optional<Epoch> epoch_of(const history::Event& event) {
   return change == nullptr ? std::nullopt : parse_epoch(change->version);
 }
 
+enum class Needed : bool { kConfigurations, kStatusToo };
+
 struct State {
   history::Time time;
   xml::Document cib;
@@ -65,7 +67,7 @@ Result<State> read_state(history::Source& history, history::Time time) {
 /// The nearest state from `start` on, in one direction, that is on that side of the change.
 Result<State> search_outward(history::Source& history, history::Time start, Epoch epoch,
                              int direction) {
-  for (Milliseconds offset{1}; offset < kLargestClockOffset; offset *= 2) {
+  for (Milliseconds offset{1}; offset < kLargestClockOffset; offset *= 8) {
     auto state = read_state(history, std::min(start + direction * offset, history::current_time()));
     if (!state || (epoch_of(state->cib.root()) >= epoch) == (direction > 0)) return state;
   }
@@ -73,14 +75,19 @@ Result<State> search_outward(history::Source& history, history::Time start, Epoc
 }
 
 /// An event has the time of the node that reported it, and a state that of the node that recorded
-/// it. We therefore search for the instant at which the version changes.
+/// it. We therefore search for the instant at which the version changes. Each step replays the
+/// history, so a caller that needs no status gets the first states that have the two
+/// configurations.
 Result<std::pair<State, State>> states_around(history::Source& history, history::Time time,
-                                              Epoch epoch) {
+                                              Epoch epoch, Needed needed) {
   auto before = search_outward(history, time, epoch, -1);
   if (!before) return before.error();
   auto after = search_outward(history, time, epoch, 1);
   if (!after) return after.error();
   while (after->time - before->time > Milliseconds(1)) {
+    if (needed == Needed::kConfigurations && epoch_of(after->cib.root()) == epoch &&
+        epoch_of(before->cib.root()) == Epoch(epoch.first, epoch.second - 1))
+      break;
     auto middle = read_state(history, before->time + (after->time - before->time) / 2);
     if (!middle) return middle.error();
     (epoch_of(middle->cib.root()) < epoch ? before : after) = std::move(middle);
@@ -162,7 +169,8 @@ Result<void> undo_event(xml::Element cib, const ConfigurationChange& change,
 
 Result<std::pair<xml::Document, xml::Document>> cibs_around(history::Source& history,
                                                             const history::Event& event) {
-  auto states = states_around(history, event.time, epoch_of(event).value_or(Epoch()));
+  auto states =
+      states_around(history, event.time, epoch_of(event).value_or(Epoch()), Needed::kStatusToo);
   if (!states) return states.error();
   return std::pair(std::move(states->first.cib), std::move(states->second.cib));
 }
@@ -182,7 +190,7 @@ Result<void> revert_change(xml::Element cib, std::string_view name, history::Sou
   if (event == events->rend()) {
     return {Errc::kNotFound, "the history has no such change; see 'systole history changes'"};
   }
-  const auto states = states_around(history, event->time, *epoch);
+  const auto states = states_around(history, event->time, *epoch, Needed::kConfigurations);
   if (!states) return states.error();
   const auto is_included = [&](const history::Event& other) {
     const std::optional<Epoch> version = epoch_of(other);
