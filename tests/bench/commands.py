@@ -37,6 +37,7 @@ READING = ["status", "status --output-as=json", "explain web", "claims", "histor
            "history changes", "history availability", "check", "what-if", "fence-test", "fence list", "service list",
            "service show web", "config show", "alert list", "files list", "files history", "lvs list",
            "plan /root/cib.xml", "plan /root/services.yaml", "plan --standby node2", "sync web --dry-run"]
+UNITS = [f"worker{number}" for number in range(8)]
 # Each round leaves the cluster as it was.
 CHANGING = ["move web node2", "move web node1", "restart web", "stop web", "start web", "cleanup web", "maintenance on web",
             "maintenance off web", "set cluster stonith-timeout=70s", "undo", "set web resource-stickiness=7",
@@ -69,6 +70,8 @@ def install_agent(root):
     root.file("/etc/default/systole-dashboard").write_text("OPTIONS=--allow-actions\n")
     agent = scale_cluster.AGENT.read_text(encoding="utf-8")
     root.file(scale_cluster.AGENT_PATH).write_text(agent.replace("/srv/scale", "/var/cache/scale"))
+    for unit in UNITS:
+        root.file(f"/etc/systemd/system/{unit}.service").write_text("[Service]\nExecStart=/bin/sleep infinity\n")
     scale_cluster.make_folder(root.file("/var/cache/scale"))
 
 
@@ -115,6 +118,9 @@ class Timer:
             self.time(name, f"systole {name}", codes=(0, 1, 2, 3))
         for name in CHANGING if any(map(self.is_chosen, CHANGING)) else []:
             self.time(name, f"systole {name} {'--yes' if name == 'drill web' else FORCED}")
+        if self.is_chosen("service add, remove with 8 units"):
+            self.time("service add with 8 units", f"systole service add many --unit {' --unit '.join(UNITS)} {FORCED}")
+            self.time("service remove with 8 units", f"systole service remove many {FORCED}")
         if self.is_chosen("backup restore"):
             self.time("backup", "rm -f /root/backup.tar.gz; systole backup /root/backup.tar.gz")
             self.time("restore", f"systole restore /root/backup.tar.gz {FORCED}")

@@ -27,6 +27,10 @@ bool has_read_condition(const Unit& unit) {
   return unit.value("DropInPaths").find(model::kConditionDropIn) != std::string::npos;
 }
 
+ConditionAction reloader(Machine& node) {
+  return [&node] { return node.execute({{"systemctl", "daemon-reload"}}); };
+}
+
 }  // namespace
 
 UnitNames conditionable_units(xml::Element element) {
@@ -70,11 +74,12 @@ Steps condition_steps(Machine& node, const StartConditions& conditions,
     condition.is_done = nullptr;
     // The removal finds a condition by its first file, which must therefore outlast the other one.
     const Step last = write_step("", node, {last_condition_path(unit)}, files.last);
-    const ConditionAction reload = [&node] {
-      return node.execute({{"systemctl", "daemon-reload"}});
-    };
-    condition.run = in_turn(in_turn(condition.run, last.run), reload);
-    condition.take_back = in_turn(in_turn(last.take_back, condition.take_back), reload);
+    condition.run = in_turn(condition.run, last.run);
+    condition.take_back = in_turn(last.take_back, condition.take_back);
+    // systemd takes long to reload, and reads all files at once.
+    if (steps.size() + 1 == conditions.size())
+      condition.run = in_turn(condition.run, reloader(node));
+    if (steps.empty()) condition.take_back = in_turn(condition.take_back, reloader(node));
     if (std::ranges::all_of(model::condition_owners(files.first), is_unmanaged)) {
       const Step permit =
           write_step("", node, {model::permit_path(model::kLastingPermits, unit)}, "");
@@ -118,11 +123,9 @@ base::Result<void> remove_conditions(Machine& node, const UnitNames& managed, Ru
     const Job remove{
         {"rm", "-f", "--", observer::triggers_path(unit), last_condition_path(unit), path}};
     steps.push_back({.description = base::cat("Removing ", path, " on ", node.name(), "."),
-                     .run = [&node, remove] {
-                       const auto removed = node.execute(remove);
-                       return removed ? node.execute({{"systemctl", "daemon-reload"}}) : removed;
-                     }});
+                     .run = [&node, remove] { return node.execute(remove); }});
   }
+  if (!steps.empty()) steps.back().run = in_turn(steps.back().run, reloader(node));
   return runner.run(steps);
 }
 
