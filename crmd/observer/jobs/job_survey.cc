@@ -77,8 +77,7 @@ void add_called_scripts(JobFacts& job) {
   }
   // A script's own settings may name a key or a list.
   for (const std::string& path : auto(job.paths)) {
-    if ((lies_in(path, "/root") || !home_of(path).empty() || lies_in(path, "/etc")) &&
-        classify(path) == PathClass::kOrdinary)
+    if ((is_private_path(path) || lies_in(path, "/etc")) && classify(path) == PathClass::kOrdinary)
       job.paths.merge(paths_in_text(small_text(path)));
   }
   for (const std::string& home : homes) {
@@ -88,6 +87,10 @@ void add_called_scripts(JobFacts& job) {
 }
 
 }  // namespace
+
+bool is_private_path(std::string_view path) {
+  return lies_in_any(path, "/home /root") || !home_of(path).empty();
+}
 
 Unit JobSurvey::show(const std::string& unit) {
   constexpr const char* kProperties =

@@ -10,6 +10,9 @@
 
 namespace systole::observer {
 
+/// Whether it lies in a home directory, or in another place of a person's choice.
+bool is_private_path(std::string_view path);
+
 /// Finds the jobs of this node, and the marks of a service.
 class JobSurvey {
  public:

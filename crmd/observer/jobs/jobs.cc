@@ -412,9 +412,8 @@ std::set<std::string> Jobs::Keeper::programs() {
   std::set<std::string> paths;
   for (const auto& each : auto(assignments_.jobs())) {
     for (const std::string& path : survey_.examine(each.first).paths) {
-      const bool is_private = lies_in(path, "/root") || !home_of(path).empty();
       struct stat status {};
-      if (!is_private || Disk({}).resolve(path).place != Disk::Place::kOwn ||
+      if (!is_private_path(path) || Disk({}).resolve(path).place != Disk::Place::kOwn ||
           lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode))
         continue;
       // A large file is a result of the job. The nodes log in to each other with their own keys.
