@@ -43,8 +43,8 @@ def failing(node: MirrorNode) -> contextlib.AbstractContextManager[None]:
 def bad_block(node: MirrorNode) -> contextlib.AbstractContextManager[None]:
     """One block near the end of the file system fails. No file uses it."""
     size = int((node.directory / "sectors").read_text())
-    at = size - 4 * SECTORS_PER_MIB
-    table = f"0 {at} {WORKING}\\n{at} 8 error\\n{at + 8} {size - at - 8} linear /dev/ubdb {at + 8}\\n"
+    bad = size - 4 * SECTORS_PER_MIB
+    table = f"0 {bad} {WORKING}\\n{bad} 8 error\\n{bad + 8} {size - bad - 8} linear /dev/ubdb {bad + 8}\\n"
     return changed(node, f"printf '{table}' | dmsetup load data && {RESUME}", load_command(node, WORKING))
 
 

@@ -38,7 +38,8 @@ systemctl() {
 """
 
 # A crowded host starves the nodes, and `systole check` reports that. Any other finding fails the test.
-ONLY_STARVED = re.compile(r"(warning node-impaired:node\d\n  Node node\d is impaired: the controller is starved of processor time\.\n"
+ONLY_STARVED = re.compile(r"(warning node-impaired:node\d\n"
+                          r"  Node node\d is impaired: the controller is starved of processor time\.\n"
                           r"  Risk: .*\n  Fix: .*\n\n)+Expected failover time")
 
 

@@ -208,7 +208,8 @@ def path_unit(site: rack.Rack) -> None:
     second.put("/usr/lib/cgi-bin/phones", "#!/bin/sh\n")
     second.run("mkdir /srv/inbox")
     second.put("/etc/systemd/system/import.path", "[Path]\nDirectoryNotEmpty=/srv/inbox\n[Install]\nWantedBy=paths.target\n")
-    second.put("/etc/systemd/system/import.service", "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'rm /srv/inbox/*; record import'\n")
+    second.put("/etc/systemd/system/import.service",
+               "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'rm /srv/inbox/*; record import'\n")
     second.run("systemctl daemon-reload && systemctl enable --now import.path")
     second.expect_exit("systole service change web --job import.path --yes", 64, "use --unit import.path")
     second.expect_exit(await_problems(second, "job-unassigned:import.path")["job-unassigned:import.path"] + " --yes", 0)
