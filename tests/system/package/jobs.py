@@ -212,7 +212,8 @@ def path_unit(site: rack.Rack) -> None:
                "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'rm /srv/inbox/*; record import'\n")
     second.run("systemctl daemon-reload && systemctl enable --now import.path")
     second.expect_exit("systole service change web --job import.path --yes", 1, "use --unit import.path")
-    second.expect_exit(await_problems(second, "job-unassigned:import.path")["job-unassigned:import.path"] + " --yes", 0)
+    repair = await_problems(second, "job-unassigned:import.path")["job-unassigned:import.path"]
+    second.expect_exit(f"{repair} --yes --allow-interruption", 0)
     await_problems(second)
     machines.wait_until(lambda: first.succeeds("ls -d /usr/lib/cgi-bin/phones /srv/inbox"), 200, "the files have followed")
     for node in (first, second):
