@@ -199,7 +199,7 @@ def local_state(site: rack.Rack) -> None:
     text = "The job /etc/cron.d/export of web keeps data in /var/lib/export, which would stay on node2"
     machines.wait_until(lambda: text in str(second.status()), 200, "the state is reported")
     scenarios.expect(set(re.findall(r"keeps data in ([^,]*),", str(second.status()))), {"/var/lib/export"}, "the folders")
-    second.run("systole service change web --remove /etc/cron.d/export --yes")
+    second.run("systole service change web --remove /etc/cron.d/export --yes && rm /etc/cron.d/export")
 
 
 def path_unit(site: rack.Rack) -> None:
