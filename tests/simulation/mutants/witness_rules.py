@@ -51,8 +51,7 @@ WITNESS_MUTANTS = [
     mirror("drbd-flag-is-a-proof", "copy.cc", "  if (seen.witness.is_used) return false;",
            "  if (!BUG && seen.witness.is_used) return false;"),
     mirror("any-link-is-trusted", "copy.cc", "(drbd.is_in_sync() || witness_rule_", "(BUG || drbd.is_in_sync() || witness_rule_"),
-    mirror("snapshot-connects", "copy.cc", "Rollback::kNone ? Answer::kYes : Answer::kNo",
-           "Rollback::kNone || BUG ? Answer::kYes : Answer::kNo"),
+    mirror("snapshot-connects", "copy.cc", "may_connect() ? Answer::kYes", "may_connect() || BUG ? Answer::kYes"),
     mirror("used-snapshot-is-overwritten", "rollback.cc", "|| was_used ||", "|| (!BUG && was_used) ||"),
     mirror("snapshot-is-erased-without-source", "repairs.cc", "&& has_source &&", "&& (BUG || has_source) &&"),
 ]
