@@ -8,6 +8,7 @@
 #include "crmd/core/image.h"
 #include "crmd/core/interlock/store.h"
 #include "crmd/core/replication/ancestry.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/takeover.h"
 #include "crmd/core/wire/codec.h"
 #include "crmd/core/wire/codec_fields.h"
@@ -66,7 +67,9 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
   copy.agreement.group = copy.agreement.view = {copy.self()};
   copy.agreement.round = base.round;
   copy.agreement.level = base.level;
-  if (!decode_shared_part(base.ledger, copy.ledger))
+  copy.ledger.own.name = node_name(copy.replica, copy.self());
+  if (!decode_shared_part(base.ledger, copy.ledger) ||
+      !copy.ledger.rows.contains(copy.ledger.own.name))
     return {base::Errc::kProtocol, "it is damaged"};
   copy.ledger.rules =
       interlock::read_rules(copy.replica.document.root().first_child("configuration"));

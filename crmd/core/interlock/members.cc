@@ -214,17 +214,15 @@ void note_fencing(Ledger& ledger, const std::string& target, const std::string& 
 }
 
 std::optional<Row> say_goodbye(Ledger& ledger, bool may_keep_copy) {
+  Row& row = ledger.rows.at(ledger.own.name);
+  std::erase_if(row.claims, [](const auto& entry) { return entry.second.level == Level::kNone; });
+  for (auto& [id, claim] : row.claims) claim.right = Level::kNone;
   const bool is_last = std::ranges::none_of(ledger.rows, [&](const auto& entry) {
     return entry.first != ledger.own.name && entry.second.state == State::kPresent;
   });
   if (!is_last || !may_keep_copy) ledger.own.copy.reset();
   ledger.whole = false;
   ledger.own.changed_rows = true;
-  // An empty row would tell the others that this node has no claims, which it cannot know.
-  if (!ledger.rows.contains(ledger.own.name)) return std::nullopt;
-  Row& row = ledger.rows.at(ledger.own.name);
-  std::erase_if(row.claims, [](const auto& entry) { return entry.second.level == Level::kNone; });
-  for (auto& [id, claim] : row.claims) claim.right = Level::kNone;
   return is_last ? std::nullopt : std::optional(row);
 }
 

@@ -49,7 +49,7 @@ std::string fencing_stamp(const Ledger& ledger, const std::string& target);
 bool is_void_fencing(const Ledger& ledger, const std::string& target, const std::string& stamp);
 void note_fencing(Ledger& ledger, const std::string& target, const std::string& stamp);
 
-/// Rule 14: this node leaves. Returns the row to send, unless it is the last member or has no row.
+/// Rule 14: this node leaves. Returns the row to send, unless it is the last member.
 std::optional<Row> say_goodbye(Ledger& ledger, bool may_keep_copy);
 void note_goodbye(Ledger& ledger, const std::string& member, Row row);
 

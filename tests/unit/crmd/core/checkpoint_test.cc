@@ -79,6 +79,19 @@ TEST_F(LoneRestart, CheckpointIsIgnored_ARecordIsDamaged) {
   EXPECT_TRUE(scenes::has_option(group_, 1, "a"));
 }
 
+TEST_F(LoneRestart, CheckpointIsIgnored_TheControllerWasLeaving) {
+  message::RoundId round;
+  for (const effect::Multicast& sent : group_.effects<effect::Multicast>(1)) {
+    const auto message = decode(sent.bytes);
+    ASSERT_TRUE(message.ok());
+    if (const auto* begin = std::get_if<message::SyncBegin>(&message.value())) round = begin->round;
+  }
+  group_.checkpoints[1].push_back(encode(message::Leave{round, NodeNumber(1)}));
+  respawn();
+  EXPECT_FALSE(has_fail_count(1));
+  EXPECT_TRUE(group_.effects<effect::Exit>(1).empty());
+}
+
 TEST_F(LoneRestart, JournalIsCompacted) {
   const std::string large(10000, 'x');
   for (int i = 0; i < 200; ++i) set_attribute("large", base::cat(i, large));
