@@ -38,6 +38,15 @@ void order_stops_after_failed_sources(ActionPlan& plan, RscId id,
   }
 }
 
+/// Whether the check of the history has required a start, or a stop on the node.
+bool is_restart_requested(const ActionPlan& plan, RscId id, NodeId node) {
+  return std::ranges::any_of(plan.actions_of(id), [&](ActionId each) {
+    const Action& action = plan.action(each);
+    return !action.optional &&
+           (action.task == Task::kStart || (action.task == Task::kStop && action.node == node));
+  });
+}
+
 bool is_starting_on(const Resource& resource, NodeId node) {
   const auto is_pending_start = [](const model::HistoryOperation& op) {
     return op.operation == "start" && op.status == op_status::kPending;
@@ -83,8 +92,12 @@ void Planner::plan_multiple_active(RscId id, Course& course) {
       break;
     case MultipleActive::kStopUnexpected:
       course.need_stop = true;
-      // No copy of a stateless resource is on the target, so it needs a real start.
-      if (!is_stateless(resource)) course.expected = course.target;
+      // Only a working copy can stay. In all other cases, the target needs a real start.
+      if (course.target && is_active_on(resource, *course.target) &&
+          !has_failed_on(status_, id, *course.target) &&
+          !is_restart_requested(plan_, id, *course.target)) {
+        course.expected = course.target;
+      }
       break;
     case MultipleActive::kStopOnly:
     case MultipleActive::kBlock:
