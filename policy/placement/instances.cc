@@ -1,6 +1,7 @@
 // How the instances of a clone (or the containers of a bundle) are spread over the nodes.
 
 #include <algorithm>
+#include <set>
 
 #include "policy/placement/placer.h"
 #include "policy/status/queries.h"
@@ -14,6 +15,15 @@ bool any_failed(const Status& status, RscId id) {
   const auto& children = status.resource(id).children;
   return std::any_of(children.begin(), children.end(),
                      [&](RscId child) { return any_failed(status, child); });
+}
+
+/// The nodes that an instance cannot leave, because it or one of its members is blocked there.
+std::set<NodeId> blocked_nodes(const Status& status, RscId id) {
+  const Resource& resource = status.resource(id);
+  std::set<NodeId> nodes;
+  if (resource.is_primitive() && resource.blocked) nodes.insert_range(resource.active_on);
+  for (const RscId child : resource.children) nodes.merge(blocked_nodes(status, child));
+  return nodes;
 }
 
 }  // namespace
@@ -193,6 +203,14 @@ void Placer::assign_instances(RscId parent, const std::vector<RscId>& instances,
   }
   const int nodes = count_available(parent);
   const int optimal = nodes > 0 ? std::max(1, limits.total / nodes) : 1;
+  // A blocked instance takes up room where it runs, wherever it is assigned. The room is released
+  // only while that instance itself is being assigned.
+  const auto reserve = [&](RscId instance, int change, std::optional<NodeId> counted = {}) {
+    for (const NodeId node : blocked_nodes(status_, instance)) {
+      if (node != counted) cell(parent, node).instances += change;
+    }
+  };
+  for (const RscId instance : instances) reserve(instance, 1);
   int placed = 0;
   const auto keep_active = [&](bool allowed) {
     for (const RscId instance : instances) {
@@ -204,8 +222,11 @@ void Placer::assign_instances(RscId parent, const std::vector<RscId>& instances,
       const TableCell& at = cell(instance, *current);
       if (!at.present || at.score.is_minus_infinity()) continue;
       if ((at.score.value() >= 0) != allowed) continue;
-      if (cell(parent, *current).instances >= optimal) continue;
-      if (keep_in_place(parent, instance, limits, limits.total - placed - 1)) ++placed;
+      reserve(instance, -1);
+      const bool kept = cell(parent, *current).instances < optimal &&
+                        keep_in_place(parent, instance, limits, limits.total - placed - 1);
+      reserve(instance, 1, kept ? current : std::nullopt);
+      if (kept) ++placed;
     }
   };
   keep_active(true);
@@ -228,8 +249,10 @@ void Placer::assign_instances(RscId parent, const std::vector<RscId>& instances,
       stop(stop, instance);
       continue;
     }
+    reserve(instance, -1);
     filter_nodes(parent, instance, limits.per_node);
     const auto node = assign(instance, std::nullopt);
+    reserve(instance, 1, node);
     if (!node) continue;
     ++cell(parent, *node).instances;
     ++placed;
