@@ -94,6 +94,7 @@ void Observer::run_round() {
   // The report expires if the controller or Corosync stays unavailable.
   if (!view_.update()) return;
   served_.clear();
+  settings_ = {};
   if (!has_systemd_ || view_.node().key.empty() || view_.services().empty()) {
     follower_.reset();
     report(nullptr);
@@ -135,7 +136,8 @@ void Observer::keep_follower() {
     base::log(base::LogLevel::kWarning, "Cannot compare the files of the nodes: ", error,
               "; trying again");
   folders_.merge(jobs_.programs());
-  if (follower_) follower_->note_round(std::exchange(folders_, {}), std::exchange(data_, {}));
+  if (follower_)
+    follower_->note_round(std::exchange(folders_, {}), std::exchange(data_, {}), settings_);
 }
 
 std::string Observer::answer_command(std::string_view request) {
@@ -195,6 +197,8 @@ void Observer::describe_services(Survey& survey) {
     }
     served_.push_back(own_readiness(profile));
     profile.findings.clear();
+    if (view_.condition().whole_services.contains(service.name))
+      settings_.here.merge(follow::settings_of(profile));
     folders_.merge(profile.folders);
     data_.merge(profile.open_for_writing);
     profiles[service.name] = to_text(profile);
@@ -217,6 +221,7 @@ void Observer::report(Survey* survey) {
     }
     const auto profile =
         parse_profile(exchange_.profile_of(service.name, process::time_since_boot()));
+    if (profile) settings_.elsewhere.merge(follow::settings_of(*profile));
     if (profile && follower_) follower_->create_folders(*profile);
     if (profile && survey != nullptr)
       found.services.push_back(

@@ -66,6 +66,7 @@ class Observer {
   /// The service and the member of each watched owner.
   std::map<std::string, std::pair<std::string, std::string>> owners_;
   std::vector<model::ServiceReadiness> served_;  ///< the entries of the services that run here
+  follow::ServiceSettings::Use settings_;        ///< in this round
   std::set<std::string> folders_;                ///< that these services name
   std::set<std::string> data_;                   ///< the files that the services write
   model::ReadinessReport found_;                 ///< at the last comparison

@@ -36,7 +36,6 @@ constexpr seconds kClusterAge{2};
 constexpr seconds kWaitingInterval{3};
 /// inotify misses writes through a mapping, or through a link in another folder.
 constexpr std::chrono::hours kScanInterval{1};
-constexpr seconds kTimeToRecover{120};
 constexpr std::size_t kMostNamedFolders = 200;
 
 Now read_clocks() {
@@ -197,7 +196,7 @@ void Follower::watch_failures(const NodeCondition& condition) {
     if (failed_services_.contains(each.name) && !condition.whole_services.contains(each.name))
       last_trouble_ = now.boot;
   }
-  if (condition.is_failing || now.boot < last_trouble_ + kTimeToRecover) return;
+  if (condition.is_failing || now.boot < last_trouble_ + kTimeToProve) return;
   failed_services_.clear();
   replica_->recorder().note_recovery(now);
 }
@@ -307,14 +306,19 @@ void Follower::step(const std::function<void()>& work) {
   late_news_timer_ = context_.loop.call_after(kConfirmation + seconds(1), context_.on_news);
 }
 
-void Follower::note_round(const std::set<std::string>& folders, std::set<std::string> data) {
+void Follower::note_round(const std::set<std::string>& folders, std::set<std::string> data,
+                          ServiceSettings::Use settings) {
   for (const std::string& each : folders) {
     if (scope_.named.size() < kMostNamedFolders && is_valid_key(each)) folders_.insert(each);
   }
   tree_.surroundings().data = std::move(data);
   has_order_ = access(model::kAlignmentOrder, F_OK) == 0;
   cluster_read_ = {};
-  step([this] { read_events(); });
+  step([&] {
+    if (replica_->facts().is_failing) settings.here.clear();
+    replica_->recorder().note_settings(settings, read_clocks());
+    read_events();
+  });
   // A person may replace such a file later.
   if (!replica_->recorder().is_looking()) tree_.forget_recent_writes();
 }

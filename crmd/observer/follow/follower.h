@@ -35,9 +35,10 @@ class Follower {
   /// An error after which it does nothing more, or a new key of Corosync. Start another one then.
   const std::optional<base::Error>& failure() const { return failure_; }
 
-  /// Call it in each round of the observer, with the folders that the services here name, and the
-  /// files that they write.
-  void note_round(const std::set<std::string>& folders, std::set<std::string> data);
+  /// Call it in each round of the observer, with the folders that the services here name, the
+  /// files that they write, and the settings of all services.
+  void note_round(const std::set<std::string>& folders, std::set<std::string> data,
+                  ServiceSettings::Use settings);
   /// Creates the folders for logs and caches that a service needs, and that this node lacks. Their
   /// contents are not compared, so they would not follow.
   void create_folders(const Profile& profile);

@@ -58,7 +58,7 @@ def changes_follow(site: rack.Rack) -> None:
     nginx = first.main_pid("nginx")
     first.start_daemon("capture", "tcpdump", "-U", "-Z", "root", "-i", "eth0", "-w", "/root/capture")
     first.run("sh", "-ec", CHANGES)
-    second.run("echo '# on the standby' >>/etc/nginx/nginx.conf")
+    second.run("echo 'on the standby' >/usr/local/bin/note")
     site.wait(lambda: "not followed yet" in str(site.status()["services"]), "the status shows the wait", 40)
     await_alike(site)
     capture = first.root.file("/root/capture").read_bytes()
@@ -76,13 +76,15 @@ def mistakes_stay(site: rack.Rack) -> None:
     for node in site.nodes:
         node.run(f"echo {node.number} >/etc/shop/limit")
     first.run("systemctl start nftables")
-    wanted = {"/etc/nginx/mime.types", "/etc/nftables.conf", "/etc/shop/limit"}
+    second.run("echo 'typing error' >>/etc/nginx/nginx.conf")
+    wanted = {"/etc/nginx/mime.types", "/etc/nginx/nginx.conf", "/etc/nftables.conf", "/etc/shop/limit"}
     site.wait(lambda: wanted <= set(repairs(site)), "the status reports the mistakes", 150)
     assert not second.succeeds("grep strict /etc/nftables.conf")
     examples.follow("following.md#differences", lambda command: first.run(command, check=False).stdout)
     for repair in repairs(site).values():
         expect_exit(second, f"{repair} --yes", 0)
-    first.run("nginx -t")
+    for node in site.nodes:
+        node.run("nginx -t")
     examples.follow("following.md#restore", first.output)
     expect_exit(second, "systole files restore user:ben --yes", 0)
     await_alike(site)

@@ -25,7 +25,7 @@ struct Wording {
 };
 
 /// In the order of Reason.
-constexpr std::array<Wording, 23> kWordings = {{
+constexpr std::array<Wording, 24> kWordings = {{
     {"equal", "is equal"},
     {"alike", "differs only as it should"},
     {"data", "is written by a service, so it does not follow"},
@@ -46,6 +46,9 @@ constexpr std::array<Wording, 23> kWordings = {{
     {"restless", "is changed back and forth, last on $S, so it no longer follows to $T"},
     {"suspect",
      "was changed on $S just before a service failed there, so it does not follow to $T"},
+    {"untested",
+     "was changed on $S, where its service does not run and cannot test it, so it does not follow "
+     "to $T"},
     {"own_key",
      "is a private file of $T that was replaced on $S, so it may be a key that each node needs for "
      "itself"},

@@ -178,14 +178,24 @@ void Recorder::note_failure() {
   batch_.flags |= kSuspect;
 }
 
+void Recorder::clear_flag(const std::string& key, Version::Flag flag, Now now) {
+  const Ledger::Row row = context_.ledger.find(key);
+  Entry entry = row.own;
+  if (!entry.version.has(flag) || context_.tree.stamp(key) != entry.stamp) return;
+  entry.version.flags &= ~flag;
+  entry.version = successor(row, entry.version, now);
+  put(key, entry);
+}
+
 void Recorder::note_recovery(Now now) {
-  for (const std::string& key : std::exchange(suspects_, {})) {
-    const Ledger::Row row = context_.ledger.find(key);
-    Entry entry = row.own;
-    if (!entry.version.has(kSuspect) || context_.tree.stamp(key) != entry.stamp) continue;
-    entry.version.flags &= ~kSuspect;
-    entry.version = successor(row, entry.version, now);
-    put(key, entry);
+  for (const std::string& key : std::exchange(suspects_, {})) clear_flag(key, kSuspect, now);
+}
+
+void Recorder::note_settings(const ServiceSettings::Use& use, Now now) {
+  for (const std::string& path : settings_.update(use, now)) {
+    const auto keys = path.ends_with('/') ? context_.tree.list(path.substr(0, path.size() - 1))
+                                          : std::vector{path};
+    for (const std::string& key : keys) clear_flag(key, kUntested, now);
   }
 }
 
@@ -274,6 +284,11 @@ void Recorder::record(const std::string& key, Entry seen, Now now) {
     // Somebody may have tidied or restored a machine that seemed unused.
     if (!serves_ && !batch_.has_written && !version.has(kDefault)) version.flags |= kLost;
   }
+  // Another owner or mode does not test the content.
+  if (version.state.digest == before.state.digest) version.flags |= before.flags & kUntested;
+  if (version.state.exists() && !version.has(kDefault) &&
+      settings_.is_untested(key, version.modified))
+    version.flags |= kUntested;
   batch_.has_written = batch_.has_written || version.state.exists();
   version.flags |= batch_.flags;
   if (version.has(kSuspect)) suspects_.insert(key);

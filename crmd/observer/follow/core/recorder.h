@@ -10,6 +10,7 @@
 
 #include "crmd/observer/follow/core/ports.h"
 #include "crmd/observer/follow/core/scope.h"
+#include "crmd/observer/follow/core/service_settings.h"
 
 namespace systole::observer::follow {
 
@@ -47,6 +48,9 @@ class Recorder {
   /// The failed services work again on this node, so the changes that note_failure() has accused
   /// since this recorder began were not the cause.
   void note_recovery(Now now);
+  /// Tells where the services' settings are in use. An untested change is released when its service
+  /// has worked on this node.
+  void note_settings(const ServiceSettings::Use& use, Now now);
   /// Whether the node runs a service.
   void set_serving(bool serves) { serves_ = serves; }
 
@@ -103,6 +107,7 @@ class Recorder {
   void take_due_area(Now now);
   void record_batch(Now now);
   void record_found();
+  void clear_flag(const std::string& key, Version::Flag flag, Now now);
   void record(const std::string& key, Entry seen, Now now);
   Version successor(const Ledger::Row& row, Version version, Now now) const;
   void put(const std::string& key, const Entry& entry);
@@ -120,6 +125,7 @@ class Recorder {
   std::map<std::string, Area> areas_;
   Batch batch_;
   std::set<std::string> suspects_;
+  ServiceSettings settings_;
   std::vector<std::string> changed_;
 };
 

@@ -77,6 +77,7 @@ Reason judge_change(Side source, Side target, bool is_behaviour) {
   if (names_own_node(source, target)) return Reason::kNamesNode;
   if (change.size > kLargestFollowing) return Reason::kLarge;
   if (is_behaviour) return Reason::kOwnBehaviour;
+  if (change.has(kUntested)) return Reason::kUntested;
   if (!source.node.is_on || !target.node.is_on) return Reason::kOff;
   if (source.node.is_failing) return Reason::kFailing;
   if (!source.node.pause.empty() || !target.node.pause.empty()) return Reason::kPaused;

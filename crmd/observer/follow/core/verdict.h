@@ -44,6 +44,7 @@ enum class Reason : std::uint8_t {
   kNamesNode,
   kRestless,
   kSuspect,
+  kUntested,
   kOwnKey,
   kDeletedOnStandby,
   kOlder,

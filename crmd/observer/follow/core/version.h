@@ -56,6 +56,7 @@ struct Version {
     kJob = 1U << 7,      ///< it has a cron job that would run on every node that has it
     kLost = 1U << 8,     ///< a node without a service has deleted it, and changed nothing beside it
     kMachineCode = 1U << 9,  ///< it is for the processor of its node, as a program is
+    kUntested = 1U << 10,    ///< it is a setting of a service that only another node was running
   };
 
   std::uint64_t id = 0;

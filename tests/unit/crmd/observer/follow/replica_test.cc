@@ -288,6 +288,42 @@ TEST_F(Following, BackupDuringAFailure_IsNeverAdvisedAway_AndFollowsAfterTheReco
   EXPECT_THAT(world.violations, IsEmpty());
 }
 
+TEST_F(Following, SettingOfAServiceElsewhere_FollowsOnlyAfterThatServiceHasWorkedHere) {
+  const std::set<std::string> settings = {kConf, "/etc/app.d/"};
+  const auto note = [&](const ServiceSettings::Use& use) {
+    one.replica->recorder().note_settings(use, world.now);
+  };
+  start();
+  note({.here = {}, .elsewhere = settings});
+  world.run(2s);
+  for (const char* key : {kConf, "/etc/app.d/new.conf", "/etc/other.conf"}) one.write(key, "typo");
+  expect_held(kConf, Reason::kUntested, "node2");
+  expect_held("/etc/app.d/new.conf", Reason::kUntested, "node2");
+  EXPECT_EQ(two.content("/etc/other.conf"), "typo");
+  // The service starts and fails.
+  note({.here = settings, .elsewhere = {}});
+  world.run(30s);
+  note({});
+  world.run(2min);
+  note({.here = settings, .elsewhere = {}});
+  expect_held(kConf, Reason::kUntested, "node2");
+  note({.here = settings, .elsewhere = {}});
+  world.run(10s);
+  EXPECT_EQ(two.content(kConf), "typo");
+  EXPECT_EQ(two.content("/etc/app.d/new.conf"), "typo");
+  EXPECT_THAT(world.violations, IsEmpty());
+}
+
+TEST_F(Following, Setting_Follows_IfItsServiceLeavesAfterTheChange) {
+  start();
+  one.replica->recorder().note_settings({.here = {kConf}, .elsewhere = {}}, world.now);
+  one.write(kConf, "second");
+  world.run(5s);
+  one.replica->recorder().note_settings({.here = {}, .elsewhere = {kConf}}, world.now);
+  world.run(1min);
+  EXPECT_EQ(two.content(kConf), "second");
+}
+
 TEST_F(Following, CompiledProgram_FollowsOnlyToTheSameProcessor) {
   on_both("/opt/tool", "for arm", {.flags = Version::kMachineCode});
   two.facts.processor = "aarch64";

@@ -1,0 +1,47 @@
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "crmd/observer/follow/core/version.h"
+#include "crmd/survey/core/profile.h"
+
+namespace systole::observer::follow {
+
+/// A service that has worked on a node for this long has accepted that node's files.
+inline constexpr std::chrono::seconds kTimeToProve{120};
+
+/// The files in /etc that a service needs. A path that ends with "/" stands for each entry of that
+/// folder.
+std::set<std::string> settings_of(const Profile& profile);
+
+/// Knows which changes no service can test on this node. Such a change must not replace the
+/// settings with which another node serves, because a mistake would then be on all nodes.
+class ServiceSettings {
+ public:
+  /// Values of settings_of().
+  struct Use {
+    std::set<std::string> here;       ///< of the services that work on this node
+    std::set<std::string> elsewhere;  ///< of those that other nodes run
+  };
+
+  /// Returns the paths that have just reached kTimeToProve on this node.
+  std::vector<std::string> update(const Use& use, Now now);
+
+  /// Whether only other nodes have used the file since before it was modified.
+  bool is_untested(const std::string& key, UnixTime modified) const;
+
+ private:
+  struct Trial {
+    std::chrono::milliseconds began{};
+    bool has_passed = false;
+  };
+
+  std::map<std::string, Trial> here_;
+  std::map<std::string, UnixTime> elsewhere_since_;
+};
+
+}  // namespace systole::observer::follow
