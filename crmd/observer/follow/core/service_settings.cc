@@ -19,14 +19,16 @@ std::set<std::string> settings_of(const Profile& profile) {
 }
 
 std::vector<std::string> ServiceSettings::update(const Use& use, Now now) {
-  std::erase_if(here_, [&](const auto& each) { return !use.here.contains(each.first); });
-  std::erase_if(elsewhere_since_,
-                [&](const auto& each) { return !use.elsewhere.contains(each.first); });
-  for (const std::string& path : use.elsewhere) elsewhere_since_.try_emplace(path, now.wall);
+  booted_ = now.wall - std::chrono::floor<std::chrono::seconds>(now.boot).count();
+  elsewhere_ = use.elsewhere;
+  std::erase_if(here_, [&](const auto& each) {
+    if (use.here.contains(each.first)) return false;
+    left_[each.first] = now.wall;
+    return true;
+  });
   std::vector<std::string> proven;
   for (const std::string& path : use.here) {
-    // A change that is made before the service leaves this node can still be tested.
-    elsewhere_since_.erase(path);
+    elsewhere_.erase(path);
     Trial& trial = here_.try_emplace(path, Trial{now.boot}).first->second;
     if (trial.has_passed || now.boot < trial.began + kTimeToProve) continue;
     trial.has_passed = true;
@@ -37,10 +39,13 @@ std::vector<std::string> ServiceSettings::update(const Use& use, Now now) {
 
 bool ServiceSettings::is_untested(const std::string& key, UnixTime modified) const {
   const std::array<std::string, 2> paths = {key, base::cat(folder_of(key), "/")};
-  return !here_.contains(key) && std::ranges::any_of(paths, [&](const std::string& path) {
-    const auto since = elsewhere_since_.find(path);
-    return since != elsewhere_since_.end() && since->second < modified;
-  });
+  const auto has_used = [&](const std::string& path) {
+    const auto left = left_.find(path);
+    return left != left_.end() && left->second >= modified;
+  };
+  const auto is_elsewhere = [&](const std::string& path) { return elsewhere_.contains(path); };
+  return modified > booted_ && !here_.contains(key) && std::ranges::any_of(paths, is_elsewhere) &&
+         std::ranges::none_of(paths, has_used);
 }
 
 }  // namespace systole::observer::follow

@@ -31,7 +31,8 @@ class ServiceSettings {
   /// Returns the paths that have just reached kTimeToProve on this node.
   std::vector<std::string> update(const Use& use, Now now);
 
-  /// Whether only other nodes have used the file since before it was modified.
+  /// Whether only other nodes use the file, and this node has not used it since it was modified.
+  /// A file from before the boot counts as tested, because the node may have served until then.
   bool is_untested(const std::string& key, UnixTime modified) const;
 
  private:
@@ -41,7 +42,9 @@ class ServiceSettings {
   };
 
   std::map<std::string, Trial> here_;
-  std::map<std::string, UnixTime> elsewhere_since_;
+  std::set<std::string> elsewhere_;
+  std::map<std::string, UnixTime> left_;  ///< when each path was found to be no longer in use here
+  UnixTime booted_ = 0;
 };
 
 }  // namespace systole::observer::follow

@@ -294,9 +294,10 @@ TEST_F(Following, SettingOfAServiceElsewhere_FollowsOnlyAfterThatServiceHasWorke
     one.replica->recorder().note_settings(use, world.now);
   };
   start();
-  note({.here = {}, .elsewhere = settings});
-  world.run(2s);
   for (const char* key : {kConf, "/etc/app.d/new.conf", "/etc/other.conf"}) one.write(key, "typo");
+  // A node that has just booted learns of the service only after the change.
+  world.run(20s);
+  note({.here = {}, .elsewhere = settings});
   expect_held(kConf, Reason::kUntested, "node2");
   expect_held("/etc/app.d/new.conf", Reason::kUntested, "node2");
   EXPECT_EQ(two.content("/etc/other.conf"), "typo");
