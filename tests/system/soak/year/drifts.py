@@ -9,7 +9,8 @@ from tests.system.soak.year import alerts
 from tests.system.soak.year.site import YearSite
 from tests.system.standby.verdicts import NOTICE_SECONDS, Problem
 
-ALERT = "standby-not-ready"
+# A change that does not follow concerns the whole node, and any other drift concerns its service.
+ALERTS = ("node-not-ready", "standby-not-ready")
 SETTINGS = "/etc/postgresql/15/main/postgresql.conf"
 LISTENER = r"printf '[Service]\nExecStart=socat TCP-LISTEN:5432,fork,reuseaddr EXEC:true\n' >/etc/systemd/system/relay.service"
 
@@ -45,7 +46,7 @@ def notice_and_repair(site: YearSite, drift: Drift, notes: list[tuple[float, str
         return "the status did not show the drift"
     problem = found[0]
     notes.append((time.monotonic(), f"the status shows {problem}"))
-    if not becomes_true(lambda: not alerts.missing([ALERT], site.alerts(since)), alerts.SECONDS):
+    if not becomes_true(lambda: any(each.name in ALERTS for each in site.alerts(since)), alerts.SECONDS):
         return "the drift caused no alert"
     if not problem.repair:
         return f"the status named no repair for the drift: {problem.message}"

@@ -152,7 +152,7 @@ def wrong_alerts(event: Event, record: Record) -> list[str]:
         return alert.name == alerts.IMPAIRED or (event.has_broken_service and is_of_broken_service)
 
     return found + [f"{each.name} was a false alarm: {each.text}" for each in alerts.announced(record.alerts)
-                    if (is_planned and not is_true(each)) or each.name == drifts.ALERT]
+                    if (is_planned and not is_true(each)) or each.name in drifts.ALERTS]
 
 
 def findings(event: Event, seen: outcome.Observations, record: Record) -> list[str]:
