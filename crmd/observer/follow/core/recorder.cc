@@ -56,7 +56,9 @@ bool is_older(const Entry& seen, const Entry& before) {
 }  // namespace
 
 Recorder::Recorder(Context context)
-    : context_(std::move(context)), scanned_(parse_scope(context_.ledger.setting("scanned"))) {}
+    : context_(std::move(context)),
+      scanned_(parse_scope(context_.ledger.setting("scanned"))),
+      settings_(context_.ledger.setting("settings")) {}
 
 void Recorder::scan(Scope scope) {
   is_scanning_ = is_scanning_ || is_overfull() || scope != scanned_;
@@ -197,6 +199,8 @@ void Recorder::note_settings(const ServiceSettings::Use& use, Now now) {
                                           : std::vector{path};
     for (const std::string& key : keys) clear_flag(key, kUntested, now);
   }
+  if (const std::string text = settings_.to_text(); text != context_.ledger.setting("settings"))
+    context_.ledger.set("settings", text);
 }
 
 std::optional<std::chrono::milliseconds> Recorder::due() const {

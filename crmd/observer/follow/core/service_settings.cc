@@ -2,25 +2,46 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 #include "crmd/survey/core/paths.h"
 #include "lib/base/strings.h"
 
 namespace systole::observer::follow {
+namespace {
+
+constexpr std::chrono::minutes kTimeToDescribe{5};
+
+}  // namespace
 
 std::set<std::string> settings_of(const Profile& profile) {
   std::set<std::string> paths;
   for (const auto& [path, file] : profile.needs.files) {
-    if (!path.starts_with("/etc/")) continue;
+    if (!path.starts_with("/etc/") || path.contains('\n')) continue;
     if (file.type == File::Type::kFile || file.type == File::Type::kLink) paths.insert(path);
     if (file.type == File::Type::kFolder && file.is_listed) paths.insert(path + "/");
   }
   return paths;
 }
 
+ServiceSettings::ServiceSettings(std::string_view stored) {
+  for (const std::string_view path : base::split(stored, "\n")) stored_.emplace(path);
+}
+
+std::string ServiceSettings::to_text() const {
+  std::vector<std::string> paths;
+  std::ranges::set_union(stored_, seen_, std::back_inserter(paths));
+  return base::join(paths, "\n");
+}
+
 std::vector<std::string> ServiceSettings::update(const Use& use, Now now) {
   booted_ = now.wall - std::chrono::floor<std::chrono::seconds>(now.boot).count();
+  if (!stored_until_) stored_until_ = now.boot + kTimeToDescribe;
+  if (now.boot >= *stored_until_) stored_.clear();
+  seen_.insert_range(use.here);
+  seen_.insert_range(use.elsewhere);
   elsewhere_ = use.elsewhere;
+  elsewhere_.insert_range(stored_);
   std::erase_if(here_, [&](const auto& each) {
     if (use.here.contains(each.first)) return false;
     left_[each.first] = now.wall;

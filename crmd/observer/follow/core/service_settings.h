@@ -2,8 +2,10 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "crmd/observer/follow/core/version.h"
@@ -28,6 +30,11 @@ class ServiceSettings {
     std::set<std::string> elsewhere;  ///< of those that other nodes run
   };
 
+  /// `stored` is an earlier value of to_text(). The other nodes may need minutes to describe their
+  /// services after a boot, so these paths count as in use elsewhere at first.
+  explicit ServiceSettings(std::string_view stored);
+  std::string to_text() const;
+
   /// Returns the paths that have just reached kTimeToProve on this node.
   std::vector<std::string> update(const Use& use, Now now);
 
@@ -41,6 +48,9 @@ class ServiceSettings {
     bool has_passed = false;
   };
 
+  std::set<std::string> stored_;
+  std::optional<std::chrono::milliseconds> stored_until_;
+  std::set<std::string> seen_;
   std::map<std::string, Trial> here_;
   std::set<std::string> elsewhere_;
   std::map<std::string, UnixTime> left_;  ///< when each path was found to be no longer in use here

@@ -315,6 +315,18 @@ TEST_F(Following, SettingOfAServiceElsewhere_FollowsOnlyAfterThatServiceHasWorke
   EXPECT_THAT(world.violations, IsEmpty());
 }
 
+TEST_F(Following, Setting_IsHeldAfterABoot_BeforeTheOtherNodeHasDescribedItsService) {
+  start();
+  one.replica->recorder().note_settings({.here = {kConf}, .elsewhere = {}}, world.now);
+  one.flushed = one.disk.ledger;
+  world.cut_power(one);
+  world.boot(one);
+  world.run(10s);
+  one.replica->recorder().note_settings({}, world.now);
+  one.write(kConf, "typo");
+  expect_held(kConf, Reason::kUntested, "node2");
+}
+
 TEST_F(Following, Setting_Follows_IfItsServiceLeavesAfterTheChange) {
   start();
   one.replica->recorder().note_settings({.here = {kConf}, .elsewhere = {}}, world.now);
