@@ -13,10 +13,12 @@
 #include "crmd/observer/follow/node_words.h"
 #include "crmd/survey/core/gap.h"
 #include "crmd/survey/core/paths.h"
+#include "crmd/survey/node/disk.h"
 #include "lib/base/log.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/model/followed.h"
+#include "lib/model/start_condition.h"
 #include "lib/process/boot_clock.h"
 #include "lib/process/file.h"
 
@@ -172,9 +174,16 @@ Scope Follower::wanted_scope() {
     if (scope.covers(mount)) scope.closed.insert(mount);
   }
   // The cluster starts these units, so it does not matter on which nodes somebody has enabled them.
+  std::set<std::string> unit_paths = unit_paths_;
   for (const Service& service : context_.view.services()) {
-    for (const std::string& unit : service.names_of(Member::Kind::kUnit))
+    for (const std::string& unit : service.names_of(Member::Kind::kUnit)) {
       scope.closed.insert("/etc/systemd/system/multi-user.target.wants/" + unit);
+      unit_paths.merge(administrators_unit_paths(unit));
+    }
+  }
+  // No repair may copy the mask of a unit that a service needs. The service's finding removes it.
+  for (const std::string& path : unit_paths) {
+    if (read_link(path) == "/dev/null") scope.closed.insert(path);
   }
   return scope;
 }
@@ -310,6 +319,12 @@ void Follower::note_round(const std::set<std::string>& folders, std::set<std::st
                           ServiceSettings::Use settings) {
   for (const std::string& each : folders) {
     if (scope_.named.size() < kMostNamedFolders && is_valid_key(each)) folders_.insert(each);
+  }
+  unit_paths_.clear();
+  for (const std::set<std::string>* paths : {&settings.here, &settings.elsewhere}) {
+    for (const std::string& path : *paths) {
+      if (folder_of(path) == model::kAdministratorsUnits) unit_paths_.insert(path);
+    }
   }
   tree_.surroundings().data = std::move(data);
   has_order_ = access(model::kAlignmentOrder, F_OK) == 0;

@@ -70,6 +70,7 @@ class Follower {
   std::optional<base::Error> failure_;
   Scope scope_;
   std::set<std::string> folders_;          ///< that the services have named on this node
+  std::set<std::string> unit_paths_;       ///< where a person would mask the units that they need
   std::set<std::string> failures_seen_;    ///< of the services; see NodeCondition
   std::set<std::string> failed_services_;  ///< since the last recovery
   std::chrono::milliseconds last_trouble_{};

@@ -160,6 +160,14 @@ model::ReadinessFindings judge_serving_node(const Service& service, const Profil
     findings.push_back(
         describe_local_data(service, profile.node, mounts.empty() ? "" : mounts.front(), each));
   }
+  // A masked unit keeps running until its next restart.
+  for (const auto& [name, program] : profile.needs.programs) {
+    if (program.state != "masked") continue;
+    findings.push_back(
+        {std::string(model::readiness_rule::kAgentMissing), program.resource,
+         cat(profile.node, " cannot start ", program.resource, " again: ", name, " is masked"),
+         "systemctl unmask " + shell_quote(name), profile.node});
+  }
   judge_listeners(service, profile, listeners, findings);
   return findings;
 }

@@ -92,6 +92,18 @@ def mistakes_stay(site: rack.Rack) -> None:
     second.run("grep strict /etc/nftables.conf && systemctl is-active nftables")
 
 
+def masks_are_removed(site: rack.Rack) -> None:
+    """On either node, the only advice for a masked unit of a service is to unmask it."""
+    for node in site.nodes:
+        node.run("systemctl mask nginx")
+        site.wait(lambda: repairs(site), "the status reports the mask", 150)
+        # The change of a file would be reported by now.
+        time.sleep(30)
+        scenarios.expect(set(repairs(site).values()), {"systemctl unmask nginx.service"}, "the repairs")
+        node.run("systemctl unmask nginx.service")
+        await_alike(site)
+
+
 def recovery_releases_the_change(site: rack.Rack) -> None:
     """A file that was written just before a crash follows when the service works again."""
     first, second = site.nodes
@@ -125,7 +137,7 @@ def follow_changes(lab: scenarios.Lab) -> None:
         first.run(f"{CREATE} --tolerate 20s && {FENCE}")
         expect_exit(first, ADD_WEB, 0, "changes follow between the nodes")
         await_alike(site)
-        for part in (changes_follow, mistakes_stay, recovery_releases_the_change, failure_keeps_the_change):
+        for part in (changes_follow, mistakes_stay, masks_are_removed, recovery_releases_the_change, failure_keeps_the_change):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
 

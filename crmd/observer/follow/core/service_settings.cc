@@ -21,6 +21,9 @@ std::set<std::string> settings_of(const Profile& profile) {
     if (file.type == File::Type::kFile || file.type == File::Type::kLink) paths.insert(path);
     if (file.type == File::Type::kFolder && file.is_listed) paths.insert(path + "/");
   }
+  for (const auto& each : profile.needs.programs) {
+    if (!each.first.contains('/')) paths.merge(administrators_unit_paths(each.first));
+  }
   return paths;
 }
 

@@ -16,8 +16,8 @@ namespace systole::observer::follow {
 /// A service that has worked on a node for this long has accepted that node's files.
 inline constexpr std::chrono::seconds kTimeToProve{120};
 
-/// The files in /etc that a service needs. A path that ends with "/" stands for each entry of that
-/// folder.
+/// The files in /etc that a service needs, and those that would replace its units. A path that ends
+/// with "/" stands for each entry of that folder.
 std::set<std::string> settings_of(const Profile& profile);
 
 /// Knows which changes no service can test on this node. Such a change must not replace the
