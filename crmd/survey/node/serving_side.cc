@@ -44,6 +44,7 @@ class Profiler {
     if (service_.is_new) guess_data();
     // The daemon compares these folders as a whole, apart from any service.
     if (caller == Caller::kCommand) files_.add_applications();
+    forget_masks();
     survey_.add_packages(profile_.needs);
     describe_accounts();
     const std::vector<Listener> listeners = describe_listeners();
@@ -70,6 +71,16 @@ class Profiler {
   }
 
  private:
+  /// A mask is a finding of this node. The other nodes must not get it.
+  void forget_masks() {
+    for (const auto& [name, program] : profile_.needs.programs) {
+      if (program.state != "masked") continue;
+      for (const std::string& path : administrators_unit_paths(name)) {
+        if (read_link(path) == "/dev/null") profile_.needs.files.erase(path);
+      }
+    }
+  }
+
   void describe_member(const Member& member, Caller caller) {
     files_.set_reload(kReloadUnits);
     for (const std::string& name : survey_.required_units(member)) {
