@@ -134,8 +134,8 @@ Verdict judge_in_order(Side source, Side target, bool is_change, bool is_behavio
   if (!is_change && one.has(kDefault) && other.has(kDefault)) return with(Reason::kOfPackage);
   if (!is_change) return judge_rivals(source, target);
   const Reason reason = judge_change(source, target, is_behaviour);
-  verdict.advises_source =
-      reason < Reason::kSuspect || (reason == Reason::kOlder && serves_alone(source, target));
+  verdict.advises_source = (reason < Reason::kSuspect && !one.has(kUntested)) ||
+                           (reason == Reason::kOlder && serves_alone(source, target));
   const NodeFacts& paused = source.node.pause.empty() ? target.node : source.node;
   return with(reason, reason == Reason::kPaused ? base::cat(paused.name, " ", paused.pause) : "");
 }

@@ -315,6 +315,18 @@ TEST_F(Following, SettingOfAServiceElsewhere_FollowsOnlyAfterThatServiceHasWorke
   EXPECT_THAT(world.violations, IsEmpty());
 }
 
+TEST_F(Following, UntestedSetting_IsNotAdvised_WhateverElseHoldsIt) {
+  const std::set<std::string> settings = {"/etc/sudoers"};
+  start();
+  one.replica->recorder().note_settings({.here = {}, .elsewhere = settings}, world.now);
+  one.write("/etc/sudoers", "typo");
+  expect_held("/etc/sudoers", Reason::kOwnBehaviour, "node2");
+  one.replica->recorder().note_settings({.here = settings, .elsewhere = {}}, world.now);
+  world.run(2min);
+  one.replica->recorder().note_settings({.here = settings, .elsewhere = {}}, world.now);
+  expect_held("/etc/sudoers", Reason::kOwnBehaviour, "node1");
+}
+
 TEST_F(Following, Setting_IsHeldAfterABoot_BeforeTheOtherNodeHasDescribedItsService) {
   start();
   one.replica->recorder().note_settings({.here = {kConf}, .elsewhere = {}}, world.now);
