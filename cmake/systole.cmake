@@ -77,7 +77,8 @@ if(SYSTOLE_SANITIZE)
 endif()
 
 if(SYSTOLE_FUZZ)
-  add_compile_options(-fsanitize=fuzzer-no-link)
+  # Clang cannot unroll an instrumented loop, as a pragma in libstdc++ asks it to.
+  add_compile_options(-fsanitize=fuzzer-no-link -Wno-pass-failed)
   add_link_options(-fsanitize=fuzzer-no-link)
 endif()
 

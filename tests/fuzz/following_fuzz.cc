@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "crmd/observer/follow/core/findings.h"
+#include "crmd/observer/follow/core/service_settings.h"
 #include "crmd/observer/follow/core/tables.h"
 #include "lib/base/strings.h"
 #include "tests/fuzz/fuzz_target.h"
@@ -25,6 +26,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(reinterpret_cast<const char*>(data), size);
   if (const auto lists = follow::parse_machine_files(text)) lists->is_identity("/etc/hostname");
   follow::parse_scope(text).covers("/etc/a");
+  follow::ServiceSettings settings(text);
+  settings.update({}, {});
+  if (follow::ServiceSettings(settings.to_text()).to_text() != settings.to_text()) __builtin_trap();
   const follow::Tables tables = follow::read_tables({text, text, text, text}, {"node1"});
   for (const auto& [key, content] : tables.entries) {
     static_cast<void>(follow::plan_account(tables, key, text));

@@ -44,6 +44,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   observer::form_of_job(text);
   observer::job_of_file(text);
   observer::paths_in_text(text);
+  observer::relative_paths_in_text(text, "/home/ann");
   observer::calendars_in({std::string(text)});
   observer::next_elapse_in(text);
   observer::parse_timer_note(text);

@@ -48,6 +48,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   mirror::tuning_commands({}, text, text);
   mirror::shown_peer_address(text);
   mirror::clears_new_blocks(mirror::thin_pool_in(text));
+  mirror::has_own_handler(text, "db");
   mirror::private_text(mirror::with_common_settings(std::string(text), "db", text), "db", "a");
   mirror::with_disk(std::string(text), "a", "/dev/x");
   mirror::endpoint_in(text, "a");

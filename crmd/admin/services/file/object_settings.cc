@@ -168,14 +168,14 @@ base::Result<void> write_setting(xml::Element object, const YamlNode& node) {
 }  // namespace
 
 YamlNode settings_between(xml::Element plain, xml::Element real, std::string key) {
-  using Type = YamlNode::Type;
+  using enum YamlNode::Type;
   OwnSettings before(plain);
   const OwnSettings after(real);
-  YamlNode settings{.type = Type::kMap, .key = std::move(key)};
+  YamlNode settings{.type = kMap, .key = std::move(key)};
   for (const auto& [name, value] : after.values) {
     const auto old = before.values.extract(name);
     if (old.empty() || old.mapped() != value)
-      settings.children.push_back({.type = Type::kScalar, .key = name, .text = value});
+      settings.children.push_back({.type = kScalar, .key = name, .text = value});
   }
   for (const auto& gone : before.values) settings.children.push_back({.key = gone.first});
   for (const auto& [name, operation] : after.operations) {
@@ -184,10 +184,10 @@ YamlNode settings_between(xml::Element plain, xml::Element real, std::string key
     if (old.empty() || !own.children.empty()) settings.children.push_back(std::move(own));
   }
   for (const auto& gone : before.operations) settings.children.push_back({.key = gone.first});
-  YamlNode others{.type = Type::kList, .key = "xml"};
+  YamlNode others{.type = kList, .key = "xml"};
   for (const std::string& line : after.others) {
     if (std::ranges::count(before.others, line) == 0)
-      others.children.push_back({.type = Type::kScalar, .text = line});
+      others.children.push_back({.type = kScalar, .text = line});
   }
   if (!others.children.empty()) settings.children.push_back(std::move(others));
   return settings;

@@ -251,16 +251,16 @@ std::string yaml_scalar(const std::string& text) {
 }
 
 std::string yaml_entry(const YamlNode& node, std::size_t indentation) {
-  using Type = YamlNode::Type;
+  using enum YamlNode::Type;
   const std::string head = base::cat(std::string(indentation, ' '), yaml_scalar(node.key), ":");
-  if (node.type == Type::kNull) return head + " null\n";
-  if (node.type == Type::kScalar) return base::cat(head, " ", yaml_scalar(node.text), "\n");
-  if (node.children.empty()) return head + (node.type == Type::kMap ? " {}\n" : " []\n");
+  if (node.type == kNull) return head + " null\n";
+  if (node.type == kScalar) return base::cat(head, " ", yaml_scalar(node.text), "\n");
+  if (node.children.empty()) return head + (node.type == kMap ? " {}\n" : " []\n");
   std::string text = head + "\n";
   for (const YamlNode& child : node.children) {
-    if (node.type == Type::kMap) {
+    if (node.type == kMap) {
       text += yaml_entry(child, indentation + 2);
-    } else if (child.type == Type::kScalar) {
+    } else if (child.type == kScalar) {
       text += base::cat(std::string(indentation + 2, ' '), "- ", yaml_scalar(child.text), "\n");
     } else {
       const std::size_t begin = text.size();
