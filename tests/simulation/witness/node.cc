@@ -246,14 +246,15 @@ void WitnessNode::fence_absent_peer() {
     room_.at.network.votequorum().unblock({machine_.number()});
     room_.at.network.recalculate(50ms);
   };
-  if (layout_.drained_side == 1 - side_) {
+  const bool is_drained = layout_.drained_side == 1 - side_;
+  if (is_drained && !(layout_.has_device && !room_.machine(1 - side_).powered())) {
     return await_guard(GuardRequest::kDepose, 35s, [this, peer, go_on](bool is_deposed) {
       if (is_deposed && waits_alone()) machine_.fencer().confirm(peer);
       go_on(is_deposed);
     });
   }
   machine_.fencer().fence(
-      peer, fencing::Action::kReboot, {.delay = std::nullopt},
+      peer, is_drained ? fencing::Action::kOff : fencing::Action::kReboot, {.delay = std::nullopt},
       [go_on](const fencing::HistoryEntry& entry) { go_on(entry.result.ok()); });
 }
 

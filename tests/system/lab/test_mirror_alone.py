@@ -64,6 +64,20 @@ class Alone(MirrorTest):
             self.assertIn(self.standby.name, self.site.fencings()[self.earlier_fencings:])
         self.assert_whole([self.standby])
 
+    @unittest.skipIf(os.environ.get("LAB_STAGE"), "only the packages have systole-lone-start.service")
+    def test_the_newer_copy_boots_beside_a_drained_peer_that_is_off(self):
+        """The peer stays off, because somebody may be repairing it."""
+        self.systole(self.primary, f"drain {self.standby.name} {YES}")
+        self.primary.run("sync")
+        self.standby.shut_down()
+        self.boot_alone(self.primary)
+        self.clients.wait_for_commits(2 * SECONDS)
+        self.assertFalse(self.standby.is_on())
+        self.standby.start()
+        labs.wait_until(self.standby.has_started_cluster, SECONDS, "the peer has booted", 2)
+        self.systole(self.primary, f"resume {self.standby.name} {YES}")
+        self.assert_whole([self.standby])
+
     def test_an_outdated_copy_needs_force(self):
         """Both copies then have writes of their own. The administrator keeps those of the first primary."""
         self.standby.shut_down()

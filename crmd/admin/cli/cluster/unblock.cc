@@ -26,6 +26,7 @@ constexpr std::chrono::seconds kQuorumTimeout{30};
 /// After a boot, the peer has this long to join.
 constexpr std::chrono::seconds kBootPatience{60};
 constexpr std::chrono::seconds kFencingPause{30};
+constexpr std::chrono::seconds kDevicePatience{20};
 
 /// The guard waits 30 s after the witness's own boot.
 constexpr std::chrono::seconds kRecordPatience{35};
@@ -55,6 +56,16 @@ base::Result<void> fence_by_lease(const std::string& peer) {
           base::cat(
               "the witness cannot fence ", peer,
               ", which is drained and is therefore not reset; see systole cluster unblock --help")};
+}
+
+/// By the word of its fence devices.
+bool is_switched_off(const std::string& node) {
+  using enum model::FencePath::Result;
+  const auto test = fences::Fencer::current().test({node}, kDevicePatience);
+  if (!test || test->targets.empty()) return false;
+  const std::vector<model::FencePath>& paths = test->targets.front().paths;
+  return std::ranges::contains(paths, kOff, &model::FencePath::result) &&
+         !std::ranges::contains(paths, kOn, &model::FencePath::result);
 }
 
 /// One run of `cluster unblock`.
@@ -88,12 +99,13 @@ class Unblocking {
   base::Result<int> run_unattended() {
     const std::vector<std::string> absent = awaited_nodes();
     if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
-    // A drained peer may be in the middle of its upgrade, so its power stays untouched.
     const auto peer = policy::node_named(status_, absent.front());
     // Node::standby is set only for a node that has joined since this boot.
-    spares_peer_ =
+    const bool is_drained =
         peer &&
         base::parse_bool(status_.node(*peer).attributes.value_or("standby", "")).value_or(false);
+    // A drained peer may be in the middle of its upgrade or repair, so its power stays as it is.
+    spares_peer_ = is_drained && !is_switched_off(absent.front());
     if (spares_peer_ && !witness_) {
       runner_.say(base::cat(absent.front(),
                             " is drained, so this node waits for it. To go on without it, run "
@@ -107,8 +119,9 @@ class Unblocking {
       if (now->members != votes_.members) return 0;
       witness_->is_sole = true;
     }
-    // The peer may only be slow to boot, so it is not left off. It waits for all nodes again.
-    const auto done = go_on_without(absent, status_.options.fence_with_off ? "off" : "reboot");
+    // Any other peer may only be slow to boot, so it is not left off. It waits for all nodes again.
+    const bool stays_off = is_drained || status_.options.fence_with_off;
+    const auto done = go_on_without(absent, stays_off ? "off" : "reboot");
     return done ? runner_.finish() : base::Result<int>(done.error());
   }
 
