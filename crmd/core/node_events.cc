@@ -32,6 +32,7 @@
 #include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/fences.h"
+#include "crmd/core/transition/repeated_fencings.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -110,6 +111,7 @@ void handle_fenced(ControllerState& state, const message::Fenced& message) {
     state.step().log(base::LogLevel::kNotice,
                      base::cat("the fencing of ", message.target,
                                " does not count, because the members have changed meanwhile"));
+    note_fencing_void(state.transition_context(), message.target);
     counts = false;
   } else if (message.succeeded) {
     effect::Record record = fenced_record(state.replica, message);

@@ -71,6 +71,14 @@ void note_fencing_accepted(const TransitionContext& state, const std::string& ta
   last->second.reported = false;
 }
 
+void note_fencing_void(const TransitionContext& state, const std::string& target) {
+  // The reboot of a cluster node changes the members itself, so that could go on for ever.
+  if (node_number(state.replica, target)) return;
+  const auto last = state.coordination.unconfirmed_fencings.find(target);
+  if (last != state.coordination.unconfirmed_fencings.end() && last->second.count > 0)
+    --last->second.count;
+}
+
 void note_planned_fencings(const TransitionContext& state, const model::TransitionGraph& graph) {
   std::erase_if(state.coordination.unconfirmed_fencings, [&](const auto& entry) {
     return state.coordination.plans > entry.second.last_plan &&

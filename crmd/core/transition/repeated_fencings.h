@@ -20,6 +20,9 @@ void note_fencing_succeeded(const TransitionContext& state, const std::string& t
 /// The group has accepted the fencing of `target`, so the next plan should not ask for another.
 void note_fencing_accepted(const TransitionContext& state, const std::string& target);
 
+/// A change of the members has voided the fencing of `target`. That says nothing about the status.
+void note_fencing_void(const TransitionContext& state, const std::string& target);
+
 /// Call it with the graph of the plan that was requested last.
 void note_planned_fencings(const TransitionContext& state, const model::TransitionGraph& graph);
 

@@ -122,6 +122,16 @@ TEST_F(RepeatedFencings, RemoteNodeWhoseFencingIsRecordedIsFencedWithoutAPause_B
   EXPECT_EQ(fencings(), 3U);
 }
 
+TEST_F(RepeatedFencings, OfARemoteNode_DoNotCount_IfAChangeOfTheMembersHasVoidedThem) {
+  for (std::size_t i = 1; i <= 5; ++i) {
+    plan(fencing_of("far"));
+    ASSERT_EQ(fencings(), i);
+    lose();
+    boot();
+    succeed();
+  }
+}
+
 TEST_F(RepeatedFencings, NodeThatIsLostAgainIsFencedAtOnce) {
   for (std::size_t i = 1; i <= 5; ++i) {
     lose();
