@@ -62,10 +62,30 @@ void fail_here(Context& context, const Operation& operation, ExecutionStatus sta
   end_here(context, operation, failure(status, std::move(reason)));
 }
 
+/// Whether the target is fencing this node, or is this node and is fencing another one. Both would
+/// go down, and the one whose agent is cut short would never switch the other on again.
+bool would_end_in_both_off(const State& state, const Operation& operation) {
+  const auto cuts = [](const Operation& each) {
+    return each.executing && each.step().action != Action::kOn &&
+           each.step().device != kWitnessDevice;
+  };
+  const NodeNumber self = state.self.number;
+  const NodeNumber target = target_number(state, operation);
+  return cuts(operation) && std::ranges::any_of(state.operations, [&](const Operation& other) {
+           return other.entry.target != operation.entry.target && cuts(other) &&
+                  other.executor() == target &&
+                  (target == self || target_number(state, other) == self);
+         });
+}
+
 void run_here(Context& context, const Operation& operation) {
   if (cancel_if_rejoined(context, operation)) return;
   const Step& step = operation.step();
   if (step.device == kWitnessDevice) return start_witness_attempt(context, operation);
+  if (would_end_in_both_off(context.state, operation)) {
+    return fail_here(context, operation, ExecutionStatus::kError,
+                     cat(operation.entry.target, " must first finish another fencing"));
+  }
   const auto found = context.state.devices.find(step.device);
   if (found == context.state.devices.end()) {
     return fail_here(

@@ -116,6 +116,18 @@ TEST(Cluster, DoesNotLetANodeFenceItself_WhenAnotherCan) {
   EXPECT_EQ(cluster.runs.back(), "n2 f reboot n1");
 }
 
+TEST(Cluster, DoesNotLetTwoMembersSwitchEachOtherOff) {
+  FakeCluster cluster(1);
+  start_all(cluster, 2, make_configuration(2, {make_device("d", "n1 n2")}));
+  cluster.behave = [](unsigned, const RunAgent&) { return AgentBehaviour{milliseconds(12000)}; };
+  cluster.fence(2, "n1", Action::kOff);
+  for (int i = 0; i < 200 && cluster.working_on().empty(); ++i) cluster.step_once();
+  cluster.fence(2, "n2", Action::kOff);
+  cluster.run();
+  EXPECT_THAT(cluster.runs, ElementsAre("n2 d off n1"));
+  EXPECT_TRUE(cluster.up(2));
+}
+
 TEST(Cluster, TriesAnotherPeer_WhenTheExecutorDies) {
   FakeCluster cluster(1);
   start_all(cluster, 4, make_configuration(4, {make_device("f", "n4")}));
