@@ -75,8 +75,8 @@ struct AgentResult {
   /// A passing obstacle has caused this failure, such as a lack of processes, so it says nothing
   /// about the service (repetition.h). It is false in the results that clients get.
   bool inconclusive = false;
-  /// The node has had no lease from its witness, so its services stood still. The operation is
-  /// repeated without a limit. This too is false in the results that clients get.
+  /// The services stood still, because the node had no lease or a mirror held its writes. The
+  /// operation is repeated without a limit. This too is false in the results that clients get.
   bool was_held = false;
   bool operator==(const AgentResult&) const = default;
 };

@@ -27,6 +27,7 @@ systole_library(agents_executor_shell
     unit_files.cc
     unit_pauses.cc
     paused_checks.cc
+    held_writes.cc
     hold.cc
   DEPS lib_witness agents_executor_bus agents_executor_core agents_executor_run_file lib_client lib_ocf lib_process lib_ipc lib_xml
        lib_mounts lib_netlink lib_text

@@ -15,6 +15,7 @@
 #include "agents/executor/core/repetition.h"
 #include "agents/executor/core/step.h"
 #include "agents/executor/shell/agent_result.h"
+#include "agents/executor/shell/held_writes.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/daemon/activity_marker.h"
@@ -249,9 +250,9 @@ void Executor::end_run(RunId run, const AgentResult& result) {
   const Operation& ran = state_.actions.at(call).operation;
   const Agent& agent = state_.resources.at(ran.resource).resource.agent;
   const Milliseconds now = read_clocks().steady;
-  feed(RunEnded{
-      .run = run,
-      .result = hold_.after_run(run, ran, paused_checks_.after_run(agent, ran, result, now))});
+  const AgentResult excused =
+      excuse_held_writes(ran, paused_checks_.after_run(agent, ran, result, now));
+  feed(RunEnded{.run = run, .result = hold_.after_run(run, ran, excused)});
   const auto action = state_.actions.find(call);
   if (action != state_.actions.end() && is_overdue(action->second, now) &&
       !options_.marker_folder.empty())

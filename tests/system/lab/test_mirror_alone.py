@@ -34,6 +34,17 @@ class Alone(MirrorTest):
             self.assertIn("because the other node has been fenced", self.primary.journal())
         self.assert_whole([self.standby])
 
+    def test_a_stop_waits_for_held_writes(self):
+        """The unmount outlasts its timeout, but the only complete copy must not be fenced for that."""
+        with mirror_network.pulled_plug(self.standby):
+            self.wait_for_problem(self.primary, "mirror_writes_wait")
+            self.primary.run("crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped")
+            labs.wait_until(lambda: "Repeating the stop" in self.primary.journal(), SECONDS, "a stop is repeated", 5)
+            labs.wait_until(lambda: "/dev/drbd" not in self.primary.ask("mount"), SECONDS, "the mirror is unmounted", 2)
+            self.primary.run("crm_resource --resource db --meta --delete-parameter target-role")
+            self.clients.wait_for_commits()
+        self.assert_whole([self.standby])
+
     def test_a_late_confirmation_starts_the_standby(self):
         """Its right to take over has expired by then."""
         with mirror_network.pulled_plug(self.primary):

@@ -27,7 +27,9 @@
 #include "lib/base/log.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/daemon/process_setup.h"
+#include "lib/model/held_writes.h"
 #include "lib/process/boot_clock.h"
+#include "lib/process/fresh_marker.h"
 #include "lib/process/priority.h"
 #include "lib/process/runner.h"
 #include "lib/witness/board.h"
@@ -220,6 +222,7 @@ class Watcher {
     link_.complete(decision.report);
     link_.set_wanted(decision.wants_link_test);
     log_changes(mirror_, last_, decision);
+    if (decision.report.writes_wait) process::renew_marker(model::kHeldWritesMarker);
     publish(decision, seen->now);
     counts_.store(decision.count);
     if (decision.question != GuardQuestion::kNone && decision.question != last_.question)

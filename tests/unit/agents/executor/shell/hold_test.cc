@@ -1,6 +1,10 @@
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
+#include "agents/executor/shell/held_writes.h"
 #include "agents/executor/shell/hold.h"
+#include "lib/process/fresh_marker.h"
 
 namespace systole::executor {
 namespace {
@@ -50,6 +54,26 @@ TEST_F(Holding, RepeatsAFailure_OnlyIfTheLeaseHasLapsedMeanwhile) {
   EXPECT_FALSE(begin("web", "monitor"));
   ++board.lapses;
   EXPECT_TRUE(is_failure_repeated());
+}
+
+TEST(HeldWrites, RepeatOnlyAFailedStopThatTheyHaveOverlapped) {
+  using namespace std::chrono_literals;
+  const std::string marker = testing::TempDir() + "held_writes." + std::to_string(getpid());
+  const auto is_repeated = [&](const std::string& action, model::ExitCode code, Milliseconds time) {
+    return excuse_held_writes(
+               {.resource = "mount", .action = action},
+               {.code = code, .status = model::ExecutionStatus::kDone, .run_time = time}, marker)
+        .was_held;
+  };
+  using enum model::ExitCode;
+  EXPECT_FALSE(is_repeated("stop", kGenericError, 54s));
+  ASSERT_TRUE(process::renew_marker(marker));
+  std::filesystem::last_write_time(marker, std::filesystem::last_write_time(marker) - 10min);
+  EXPECT_TRUE(is_repeated("stop", kGenericError, 20min));
+  EXPECT_FALSE(is_repeated("stop", kGenericError, 54s));
+  EXPECT_FALSE(is_repeated("stop", kOk, 20min));
+  EXPECT_FALSE(is_repeated("monitor", kGenericError, 20min));
+  std::filesystem::remove(marker);
 }
 
 }  // namespace
