@@ -164,10 +164,14 @@ bool Copy::wants_fencing(const Observation& seen, const Limits& limits) const {
   const ClusterFacts& cluster = seen.cluster;
   // A suspended primary cannot flush, so it cannot stop either.
   if (superseded_.elapsed() >= kMeetingTime && !cluster.is_in_maintenance) return true;
-  return seen.drbd.is_primary && limits.stall_limit > Seconds() && stall_.is_stalled() &&
-         stall_.time_without_progress() >= limits.stall_limit && cluster.peer &&
-         cluster.peer->is_ready && cluster.is_peer_all_current &&
-         cluster.fencing == Fencing::kStopsNode && !cluster.is_in_maintenance;
+  if (!seen.drbd.is_primary || limits.stall_limit <= Seconds() || !cluster.peer ||
+      cluster.fencing != Fencing::kStopsNode || cluster.is_in_maintenance)
+    return false;
+  // When the last disk fails, DRBD may never end a write. Its process cannot even be killed.
+  if (seen.drbd.disk == DiskState::kDiskless && !seen.drbd.is_linked())
+    return writes_.waiting_time() >= limits.stall_limit;
+  return stall_.is_stalled() && stall_.time_without_progress() >= limits.stall_limit &&
+         cluster.peer->is_ready && cluster.is_peer_all_current;
 }
 
 PeerMessage Copy::message_of(const Observation& seen) const {

@@ -63,6 +63,18 @@ TEST_F(Writes, HangOnlyIfNoneCompletes) {
   EXPECT_TRUE(report().writes_hang);
 }
 
+TEST_F(Writes, ThatHangWithoutAnyDisk_GetThePrimaryFenced) {
+  lose_link();
+  primary.seen.drbd = {.is_primary = true, .disk = DiskState::kDiskless};
+  pass(200);
+  EXPECT_FALSE(primary.last.wants_fencing);
+  primary.seen.writing.has_pending_writes = true;
+  pass(39);
+  EXPECT_FALSE(primary.last.wants_fencing);
+  pass(3);
+  EXPECT_TRUE(primary.last.wants_fencing);
+}
+
 TEST_F(Writes, AStalledDiskIsReportedOnlyAsSuch) {
   primary.seen.writing.has_pending_writes = primary.seen.activity.has_pending_writes = true;
   pass(12);
