@@ -27,6 +27,12 @@ bool is_failed_and_left_alone(const Prediction& outcome, const std::string& id) 
                             &policy::view::Failure::resource) > 0;
 }
 
+/// A prediction lets a due attempt succeed, and any change of the load can alter which one is due.
+bool is_down_and_retried(const policy::view::View& view, const std::string& id) {
+  const auto found = std::ranges::find(view.resources, id, &policy::view::Resource::id);
+  return found != view.resources.end() && found->is_retried && found->nodes.empty();
+}
+
 }  // namespace
 
 std::vector<std::string> new_outages(const Prediction& outcome, const model::Snapshot& unchanged,
@@ -34,11 +40,13 @@ std::vector<std::string> new_outages(const Prediction& outcome, const model::Sna
   std::vector<std::string> clauses;
   const std::vector<Outage> outages = service_outages(outcome);
   if (outages.empty()) return clauses;
-  const std::vector<Outage> known = service_outages(predict(unchanged));
+  const Prediction anyway = predict(unchanged);
+  const std::vector<Outage> known = service_outages(anyway);
   for (const Outage& outage : outages) {
     if (std::ranges::count(known, outage.resource, &Outage::resource) > 0 ||
         std::ranges::count(accepted, outage.resource) > 0 ||
-        is_failed_and_left_alone(outcome, outage.resource))
+        is_failed_and_left_alone(outcome, outage.resource) ||
+        is_down_and_retried(anyway.before, outage.resource))
       continue;
     clauses.push_back(base::cat(outage.resource, " could run nowhere (", outage.reason, ")"));
   }

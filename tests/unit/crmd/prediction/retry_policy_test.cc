@@ -404,6 +404,18 @@ TEST_F(RetryPolicy, AddressWithoutACarrier_IsDown) {
   EXPECT_EQ(view_.problems.at(0).resource, "ip");
 }
 
+TEST_F(RetryPolicy, IsNoNewOutage_AlthoughAnAttemptIsDueWithoutTheChange) {
+  configure_group();
+  broken_ = {"start a", "start b"};
+  crash("a");
+  const Prediction outcome = predict(model_->snapshot());
+  ASSERT_FALSE(outcome.outages.empty());
+  model::Snapshot due = model_->snapshot();
+  due.now += pause();
+  ASSERT_THAT(predict(due).outages, IsEmpty());
+  EXPECT_THAT(new_outages(outcome, due), IsEmpty());
+}
+
 TEST(NewOutages, LeaveOutAFailedResourceThatEntersMaintenance) {
   const auto objections = [](const std::string& operations) {
     policy::Cluster cluster{.resources = primitive("web"),
