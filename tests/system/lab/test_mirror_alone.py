@@ -36,13 +36,19 @@ class Alone(MirrorTest):
 
     def test_a_stop_waits_for_held_writes(self):
         """The unmount outlasts its timeout, but the only complete copy must not be fenced for that."""
+        stop = "crm_resource --meta --set-parameter target-role --parameter-value Stopped --resource"
+        # The database's own stop would simply outlast the hold.
+        self.primary.run(f"{stop} db-postgresql-15-main && crm_resource --wait", timeout=SECONDS)
         with mirror_network.pulled_plug(self.standby):
-            self.wait_for_problem(self.primary, "mirror_writes_wait")
-            self.primary.run("crm_resource --resource db --meta --set-parameter target-role --parameter-value Stopped")
-            labs.wait_until(lambda: "Repeating the stop" in self.primary.journal(), SECONDS, "a stop is repeated", 5)
-            labs.wait_until(lambda: "/dev/drbd" not in self.primary.ask("mount"), SECONDS, "the mirror is unmounted", 2)
-            self.primary.run("crm_resource --resource db --meta --delete-parameter target-role")
+            try:
+                self.wait_for_problem(self.primary, "mirror_writes_wait")
+                self.primary.run(f"{stop} db-mount")
+                labs.wait_until(lambda: "/dev/drbd" not in self.primary.ask("mount"), SECONDS, "the mirror is unmounted", 2)
+            finally:
+                for member in ("db-mount", "db-postgresql-15-main"):
+                    self.primary.run(f"crm_resource --resource {member} --meta --delete-parameter target-role")
             self.clients.wait_for_commits()
+            self.assertIn("Repeating the stop of db-mount", self.primary.journal())
         self.assert_whole([self.standby])
 
     def test_a_late_confirmation_starts_the_standby(self):
