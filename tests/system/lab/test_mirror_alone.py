@@ -47,7 +47,6 @@ class Alone(MirrorTest):
             finally:
                 for member in ("db-mount", "db-postgresql-15-main"):
                     self.primary.run(f"crm_resource --resource {member} --meta --delete-parameter target-role")
-            self.clients.wait_for_commits()
             self.assertIn("Repeating the stop of db-mount", self.primary.journal())
         self.assert_whole([self.standby])
 
