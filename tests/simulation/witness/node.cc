@@ -247,7 +247,7 @@ void WitnessNode::fence_absent_peer() {
     room_.at.network.recalculate(50ms);
   };
   const bool is_drained = layout_.drained_side == 1 - side_;
-  if (is_drained && !(layout_.has_device && !room_.machine(1 - side_).powered())) {
+  if (is_drained && (!layout_.has_device || room_.machine(1 - side_).powered())) {
     return await_guard(GuardRequest::kDepose, 35s, [this, peer, go_on](bool is_deposed) {
       if (is_deposed && waits_alone()) machine_.fencer().confirm(peer);
       go_on(is_deposed);
