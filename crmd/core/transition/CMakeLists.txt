@@ -9,6 +9,7 @@ systole_core_library(crmd_core_transition
     description.cc
     fence_targets.cc
     fences.cc
+    held_stops.cc
     owed_work.cc
     recovery_first.cc
     repeated_fencings.cc

@@ -17,6 +17,7 @@
 #include "crmd/core/transition/description.h"
 #include "crmd/core/transition/fence_targets.h"
 #include "crmd/core/transition/fences.h"
+#include "crmd/core/transition/held_stops.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/recovery_first.h"
 #include "crmd/core/transition/refusals.h"
@@ -329,6 +330,16 @@ void watch_operations(const TransitionContext& state) {
   }
 }
 
+/// A stop gets its whole time again when the hold of its node's writes ends.
+void follow_held_writes(const TransitionContext& state) {
+  std::set<std::string>& holding = state.coordination.holding_writes;
+  const auto before = std::exchange(holding, nodes_holding_writes(state.attributes.table));
+  if (before == holding) return;
+  for (const auto& [key, flight] : state.operations.in_flight) {
+    if (is_held_stop(flight.operation, before)) watch_operation(state, flight.operation);
+  }
+}
+
 void stop_watching(const TransitionContext& state, const std::string& transition_key) {
   if (!is_coordinator(state)) return;
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kAction, overdue_timer(transition_key)}});
@@ -366,6 +377,7 @@ void on_operation_overdue(const TransitionContext& state, std::uint64_t number) 
   if (cancel != cancelling.end()) operation_refused(state, std::string(cancel->first));
   for (const auto& [key, flight] : state.operations.in_flight) {
     if (overdue_timer(key) != number) continue;
+    if (is_held_stop(flight.operation, state.coordination.holding_writes)) continue;
     message::Result result;
     result.now = state.now;
     result.result.operation = flight.operation;
@@ -417,6 +429,7 @@ void coordinate(const TransitionContext& state) {
     flush_waiting_attributes(state, state.attributes.table);
     watch_operations(state);
   }
+  follow_held_writes(state);
   if (is_quorum_outdated(state)) return;
   describe_cluster(state);
   announce_fencings(state);

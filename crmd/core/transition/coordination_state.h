@@ -155,6 +155,7 @@ struct Coordination {
   std::set<std::string> sent;
   /// Cancellations that are not answered yet, by transition key.
   std::map<std::string, model::UnfinishedWork> cancelling;
+  std::set<std::string> holding_writes;  ///< nodes; see held_stops.h
   std::uint64_t next_fence = 1;
   std::map<FenceToken, PendingFence> fencing;
   /// By target and action: that a node is not let in says nothing of how to get rid of it.
