@@ -82,11 +82,15 @@ class Alone(MirrorTest):
 
     @unittest.skipIf(os.environ.get("LAB_STAGE"), "only the packages have systole-lone-start.service")
     def test_the_newer_copy_boots_beside_a_drained_peer_that_is_off(self):
-        """The peer stays off, because somebody may be repairing it."""
+        """The peer stays off, because somebody may be repairing it. At the first attempt, it still runs."""
         self.systole(self.primary, f"drain {self.standby.name} {YES}")
+        self.standby.run("systemctl stop pacemaker corosync", timeout=SECONDS)
         self.primary.run("sync")
+        self.primary.kill()
+        self.primary.start()
+        labs.wait_until(lambda: "is drained, so this node waits" in self.primary.journal(), 2 * SECONDS, "the node waits", 2)
+        self.assertEqual(self.site.fencings()[self.earlier_fencings:], [])
         self.standby.shut_down()
-        self.boot_alone(self.primary)
         self.clients.wait_for_commits(2 * SECONDS)
         self.assertFalse(self.standby.is_on())
         self.standby.start()

@@ -107,10 +107,10 @@ class Unblocking {
     // A drained peer may be in the middle of its upgrade or repair, so its power stays as it is.
     spares_peer_ = is_drained && !is_switched_off(absent.front());
     if (spares_peer_ && !witness_) {
-      runner_.say(base::cat(absent.front(),
-                            " is drained, so this node waits for it. To go on without it, run "
-                            "systole cluster unblock."));
-      return 0;
+      return {base::Errc::kNoQuorum,
+              base::cat(absent.front(),
+                        " is drained, so this node waits until it joins or is off. To go on "
+                        "without it, run systole cluster unblock.")};
     }
     if (witness_) {
       const auto taken = become_sole(model::GuardRequest::kTake, kRecordPatience);
