@@ -131,6 +131,15 @@ std::string consent_advice(const View& view, const MirrorCopy& copy, const std::
              peer, " is off and cannot be fenced");
 }
 
+std::string hang_advice(const View& view, const MirrorCopy& copy, const std::string& peer) {
+  const auto has_disk = [&](const MirrorCopy& each) {
+    return each.mirror == copy.mirror && each.state != "diskless";
+  };
+  if (std::ranges::any_of(view.mirror_copies, has_disk))
+    return cat("check its network and the disk of ", peer);
+  return cat("repair its disks; the write ends only when ", copy.node, " is fenced or reboots");
+}
+
 /// A fencing of the primary helps only if the other copy can take over.
 std::string stall_advice(const View& view, const MirrorCopy& copy, bool is_primary) {
   const auto can_take_over = [&](const MirrorCopy& other) {
@@ -179,11 +188,11 @@ Found find_stalled_disk(const View& view, const MirrorCopy& copy) {
                         .severity = report.is_primary ? Health::kDown : Health::kDegraded});
 }
 
-Found find_blocked_writes(const View&, const MirrorCopy& copy) {
+Found find_blocked_writes(const View& view, const MirrorCopy& copy) {
   const model::MirrorReport report = report_of(copy);
   if (report.writes_hang) {
     return of_copy(copy, {.text = cat("The mirror ", place_of(copy), " completes no write"),
-                          .advice = cat("check its network and the disk of ", report.peer),
+                          .advice = hang_advice(view, copy, report.peer),
                           .severity = Health::kDown});
   }
   if (!report.is_frozen) return {};

@@ -49,8 +49,9 @@ constexpr std::array kParameters = {
               .reloadable = true,
               .summary = "How long the primary's disk may complete no request",
               .description = "After this time the node is fenced, if the other copy is current and "
-                             "its disk works. A value below 10s counts as 10s. With 0, a stalled "
-                             "disk only raises an alarm."},
+                             "its disk works, or if a write hangs after both disks have failed. "
+                             "A value below 10s counts as 10s. With 0, a stalled disk only raises "
+                             "an alarm."},
     Parameter{.name = "verify_days",
               .type = native::Type::kInteger,
               .default_value = "30",

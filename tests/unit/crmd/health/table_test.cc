@@ -303,6 +303,16 @@ TEST(StalledDisk, DoesNotBlameTheFirewall) {
   EXPECT_EQ(view.problems[0].id, "mirror-stalled");
 }
 
+TEST(HungWrite, DoesNotBlameTheNetwork_WhenBothDisksHaveFailed) {
+  View view = healthy_view();
+  copy({.peer = "b", .is_primary = true, .writes_hang = true}, "diskless")(view);
+  view.mirror_copies.push_back({"web", "b", "diskless", {}, model::MirrorReport{.peer = "a"}});
+  judge(view);
+  const auto hang = std::ranges::find(view.problems, "mirror-writes-blocked", &Problem::id);
+  ASSERT_NE(hang, view.problems.end());
+  EXPECT_THAT(hang->advice, HasSubstr("repair its disks"));
+}
+
 TEST(Table, HasEachIdOnce) {
   for (const Row& row : table()) EXPECT_EQ(find_row(row.id), &row) << row.id;
 }
