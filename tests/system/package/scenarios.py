@@ -108,8 +108,11 @@ def install(lab):
     expect(files_of(root), before, "the CIB after the removal")
     root.run("apt-get purge -y -q systole systole-cli-utils systole-common")
     for path in ("/var/lib/pacemaker", "/var/log/pacemaker", "/etc/default/pacemaker", "/etc/pacemaker",
-                 "/etc/logrotate.d/pacemaker", "/var/log/crmsh", WANTED):
+                 "/etc/logrotate.d/pacemaker", WANTED):
         assert not root.file(path).exists() and not root.file(path).is_symlink(), f"{path} is left after the purge"
+    # The log belongs to crmsh, and may have passwords.
+    assert root.file("/var/log/crmsh/crmsh.log").exists(), "the purge has deleted the log of crmsh"
+    expect(root.file("/var/log/crmsh").stat().st_mode & 0o7, 0, "the access of other users to the log of crmsh")
 
 
 def files_of_packages(root):
@@ -272,6 +275,7 @@ def services(lab):
     expect(asked_of_services(root, lambda: root.install(ours)), ["start"], "an installation after a removal")
     purge = "apt-get purge -y -q " + " ".join(OURS)
     expect(asked_of_services(root, lambda: root.run(purge)), ["stop"], "a purge")
+    assert not root.file("/var/log/crmsh").exists(), "the empty /var/log/crmsh is left after the purge"
 
 
 def expect_removal_undone(root):
