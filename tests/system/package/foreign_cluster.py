@@ -98,7 +98,7 @@ def beside_sbd(lab: scenarios.Lab) -> None:
         first.run("systole cluster stop --all")
         for machine in site.nodes[:2]:
             machine.run(f"sed -i -E '/token|consensus|knet_ping/d' {PATH} && systemctl enable sbd"
-                        " && printf 'SBD_WATCHDOG_DEV=/dev/null\\nSBD_WATCHDOG_TIMEOUT=15\\n' >>/etc/default/sbd")
+                        " && printf 'SBD_WATCHDOG_DEV=/dev/null\\nSBD_WATCHDOG_TIMEOUT=35\\n' >>/etc/default/sbd")
         first.run("systole cluster start --all")
         before = first.output(f"cat {PATH}")
         expect_exit(first, "systole cluster add node3=10.99.9.3", 3, "even number of nodes")
