@@ -346,6 +346,7 @@ TEST_F(Operations, Stop_IsNotOverdue_WhileAMirrorOfItsNodeHoldsItsWrites) {
     request.name = base::cat(model::kMirrorReportPrefix, "db");
     request.value = to_text(model::MirrorReport{.peer = "node3", .writes_wait = writes_wait});
     group_.handle(2, event::AttributeCall{request});
+    group_.handle(2, event::TimerFired{{TimerId::Kind::kCollected, 0}});
   };
   plan({{action(0, "stop", 2), {}}});
   const effect::ArmTimer limit = group_.effects<effect::ArmTimer>(coordinator_).back();
