@@ -7,6 +7,7 @@
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
+#include "lib/xml/write.h"
 
 namespace systole::crmd::fences {
 namespace {
@@ -40,6 +41,14 @@ void allow_for_monitors(xml::Element device, base::Milliseconds time) {
 }
 
 }  // namespace
+
+bool is_measured_already(xml::Element before, xml::Element configuration,
+                         const std::string& device) {
+  const auto earlier = change::find_resource(before, device);
+  const auto present = change::find_resource(configuration, device);
+  return earlier && present && xml::to_string(*earlier) == xml::to_string(*present) &&
+         stored_time(*earlier, fencing::kAnswerTimeSetting) > base::Milliseconds();
+}
 
 void store_answer_time(xml::Element configuration, const std::vector<std::string>& nodes,
                        const std::string& device, base::Milliseconds measured) {

@@ -10,9 +10,13 @@ namespace systole::crmd::fences {
 /// Stores what the commands have measured in the profiles of the devices (fencing/core/profile.h).
 /// These functions take a `<configuration>` and the names of its cluster nodes.
 
-/// A stored time is replaced only by one that is more than twice as long, so that a repeated
-/// command changes nothing. `measured` is zero if the device was not asked. A slow device also gets
-/// time for its monitor.
+/// Whether the device had an answer time `before`, and is unchanged. A repeated command must change
+/// nothing, even if the device is slow at that moment.
+bool is_measured_already(xml::Element before, xml::Element configuration,
+                         const std::string& device);
+
+/// A stored time is replaced only by one that is more than twice as long. `measured` is zero if the
+/// device was not asked. A slow device also gets time for its monitor.
 void store_answer_time(xml::Element configuration, const std::vector<std::string>& nodes,
                        const std::string& device, base::Milliseconds measured);
 

@@ -295,13 +295,16 @@ Result<change::Plan> add_power_device(const Addition& addition, const std::strin
   const auto edit = [=, plans = *devices, agent_data = *metadata, delay = *chosen,
                      answer_time = trial->is_measured() ? trial->slowest : base::Milliseconds()](
                         xml::Element configuration) -> Result<void> {
+    const xml::Document before = xml::Document::copy_of(configuration);
     auto added = arrangement.add_devices(configuration, plans, agent_data);
     if (!added) return added.error();
     *remarks = *std::move(added);
     for (const fences::DevicePlan& plan : plans) {
       const std::string id =
           fences::find_same_device(configuration, plan, agent_data).value_or(plan.id);
-      fences::store_answer_time(configuration, arrangement.cluster_nodes, id, answer_time);
+      const bool is_repeated = fences::is_measured_already(before.root(), configuration, id);
+      fences::store_answer_time(configuration, arrangement.cluster_nodes, id,
+                                is_repeated ? base::Milliseconds() : answer_time);
     }
     fences::enable_fencing(configuration);
     if (delay > base::Milliseconds() && fences::has_race(cluster)) {
