@@ -68,9 +68,10 @@ Result<void> check_actions(xml::Element cib, xml::Element configuration, const P
   const auto earlier = cib_model::read_snapshot(preview.cib.root(), preview.read_options);
   const auto present = cib_model::read_snapshot(cib, options);
   if (!earlier || !present) return (earlier ? present : earlier).error();
-  ResourceIds ignored = fence_devices_in(prediction->before);
-  ignored.merge(retried_in(preview.prediction));
-  ignored.merge(retried_in(*prediction));
+  ResourceIds retried = retried_in(preview.prediction);
+  retried.merge(retried_in(*prediction));
+  ResourceIds ignored = moved_by_attempts(retried, preview.prediction.before, prediction->before);
+  ignored.merge(fence_devices_in(prediction->before));
   crmd::prediction::Prediction whole;
   whole.steps = preview.prediction.steps;
   whole.steps.insert(whole.steps.end(), preview.background.begin(), preview.background.end());

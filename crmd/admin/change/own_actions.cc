@@ -42,6 +42,20 @@ ResourceIds with_relatives(ResourceIds ids, const policy::view::View& view) {
   return ids;
 }
 
+ResourceIds moved_by_attempts(const ResourceIds& retried, const policy::view::View& earlier,
+                              const policy::view::View& present) {
+  using policy::view::Resource;
+  const ResourceIds relatives = with_relatives(retried, present);
+  ResourceIds ids = retried;
+  for (const Resource& now : present.resources) {
+    if (!relatives.contains(now.configured_id)) continue;
+    const auto then = std::ranges::find(earlier.resources, now.id, &Resource::id);
+    if (then != earlier.resources.end() && (then->nodes != now.nodes || then->state != now.state))
+      ids.insert(now.configured_id);
+  }
+  return ids;
+}
+
 bool happens_anyway(const prediction::Step& step, const prediction::Prediction& unchanged) {
   using enum policy::view::ActionKind;
   const policy::view::PlannedAction& action = step.action;

@@ -20,6 +20,11 @@ ResourceIds fence_devices_in(const policy::view::View& view);
 /// `ids` and all resources that are in one top-level resource with any of them.
 ResourceIds with_relatives(ResourceIds ids, const policy::view::View& view);
 
+/// The `retried` resources, and those of their relatives that have started, stopped or moved
+/// between the two views. An attempt first starts the earlier members of a group.
+ResourceIds moved_by_attempts(const ResourceIds& retried, const policy::view::View& earlier,
+                              const policy::view::View& present);
+
 /// Whether `unchanged` has the step too. The node of a start or recovery does not count, because
 /// any change of the load can alter it.
 bool happens_anyway(const prediction::Step& step, const prediction::Prediction& unchanged);

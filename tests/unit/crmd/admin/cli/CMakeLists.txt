@@ -8,6 +8,7 @@ systole_test(crmd_admin_cli_test
     foreign_cluster_test.cc
     mirror_test.cc
     reachability_test.cc
+    repetition_test.cc
     setup_test.cc
     status_test.cc
   DEPS crmd_admin_cli_cluster crmd_admin_cli_drill crmd_admin_cli_explain crmd_admin_cli_fence crmd_admin_cli_status
