@@ -40,6 +40,7 @@ systole_test(crmd_core_test
     transition/repeated_fencings_test.cc
     replication/usable_cib_test.cc
     delivery_delays_test.cc
+    transition/held_stops_test.cc
   DEPS crmd_core
 )
 

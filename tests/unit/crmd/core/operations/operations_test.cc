@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "lib/model/mirror_report.h"
 #include "tests/unit/crmd/core/group.h"
 
 namespace systole::crmd {
@@ -338,28 +337,6 @@ TEST_F(Operations, OverdueResult_DoesNotOverwriteTheOneThatCame) {
   group_.release_messages();
   EXPECT_EQ(operation_text(2, "d1_last_0"), "stop 0 0");
   EXPECT_EQ(group_.cib(1).find("fail-count"), std::string::npos);
-}
-
-TEST_F(Operations, Stop_IsNotOverdue_WhileAMirrorOfItsNodeHoldsItsWrites) {
-  const auto report = [&](bool writes_wait) {
-    AttributeRequest request;
-    request.name = base::cat(model::kMirrorReportPrefix, "db");
-    request.value = to_text(model::MirrorReport{.peer = "node3", .writes_wait = writes_wait});
-    group_.handle(2, event::AttributeCall{request});
-    group_.handle(2, event::TimerFired{{TimerId::Kind::kCollected, 0}});
-  };
-  plan({{action(0, "stop", 2), {}}});
-  const effect::ArmTimer limit = group_.effects<effect::ArmTimer>(coordinator_).back();
-  ASSERT_EQ(limit.timer.kind, TimerId::Kind::kAction);
-  report(true);
-  group_.handle(coordinator_, event::TimerFired{limit.timer});
-  EXPECT_EQ(operation_text(2, "d1_last_0"), "stop 193 -1");
-  group_.clear();
-  report(false);
-  EXPECT_TRUE(std::ranges::contains(group_.effects<effect::ArmTimer>(coordinator_), limit.timer,
-                                    &effect::ArmTimer::timer));
-  group_.handle(coordinator_, event::TimerFired{limit.timer});
-  EXPECT_EQ(operation_text(2, "d1_last_0"), "stop 1 2");
 }
 
 TEST_F(Operations, RebootedNode_HasNoHistory) {
