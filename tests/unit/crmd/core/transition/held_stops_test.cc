@@ -43,7 +43,7 @@ void report_hold(Group& group, bool writes_wait) {
 TEST(HeldStop, IsOverdueOnlyAfterTheHoldHasEnded) {
   Group group(3);
   group.form({1, 2, 3});
-  const std::uint32_t coordinator = group[1].coordinator()->value();
+  const std::uint32_t coordinator = group[1].coordinator().value_or(NodeNumber(1)).value();
   const TimerId limit = order_stop(group, coordinator);
   ASSERT_EQ(limit.kind, TimerId::Kind::kAction);
   report_hold(group, true);
