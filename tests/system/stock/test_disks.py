@@ -104,6 +104,7 @@ class Disks(StockTest):
         self.standby.disks.plug(Disk("new", "virtio", 1, sector_bytes=4096))
         sudo(self.primary, f"systole mirror replace mail {self.standby.name} /dev/vda")
         self.assert_whole()
+        self.assertNotIn("gone back in time", self.standby.journal())
         self.primary.kill()
         self.assert_serves(self.standby)
         self.assertEqual(self.standby.output("blockdev --getss /dev/drbd0"), "4096")

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "lib/base/strings.h"
+
 namespace systole::mirror {
 namespace {
 
@@ -58,7 +60,8 @@ void RollbackDetector::count(const Observation& seen) {
   // The peer's last count can arrive after its DRBD has stopped.
   if (wanted_ && peer_ && wanted_->peer_id == peer_->id) wanted_->peer_count = peer_->count;
   if (!seen.drbd.is_linked() || !seen.drbd.is_in_sync()) return;
-  if (!wanted_) wanted_ = WriteCount{.id = run_id_, .count = 0};
+  // A watcher can outlive a disk. With that disk's id, the new count would seem to have gone back.
+  if (!wanted_) wanted_ = WriteCount{.id = base::cat(run_id_, ".", seen.now.count()), .count = 0};
   if (!seen.counts.peer) return;
   wanted_->peer_id = seen.counts.peer->id;
   wanted_->peer_count = seen.counts.peer->count;

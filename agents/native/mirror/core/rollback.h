@@ -19,7 +19,7 @@ enum class Rollback : std::uint8_t {
 /// generation while the copies are connected, and then resyncs only what its bitmap names.
 class RollbackDetector {
  public:
-  /// `run_id` becomes the id of a new count.
+  /// `run_id` must differ from that of each earlier watcher. The id of a new count begins with it.
   explicit RollbackDetector(std::string run_id) : run_id_(std::move(run_id)) {}
 
   /// `has_consent`: a person has chosen this copy, so it must not be overwritten.

@@ -108,6 +108,20 @@ TEST_F(Snapshots, AReinstalledNodeIsNoRollback) {
   EXPECT_EQ(primary.last.rollback, Rollback::kNone);
 }
 
+TEST_F(Snapshots, AReplacedDiskIsNoRollback) {
+  // The watcher outlives each disk, and the agent deletes the count.
+  for (int disk = 0; disk < 2; ++disk) {
+    write_for(35);
+    standby.seen.counts.own.reset();
+    write_for(5);
+    EXPECT_EQ(standby.last.rollback, Rollback::kNone);
+    EXPECT_EQ(primary.last.rollback, Rollback::kNone);
+    EXPECT_FALSE(has_run(standby, Job::kDisconnect));
+  }
+  roll_back(standby);
+  EXPECT_EQ(standby.last.rollback, Rollback::kOwn);
+}
+
 TEST_F(Snapshots, AnIdleMirrorStoresNothing) {
   const auto before = standby.seen.counts.own;
   pass(600);
