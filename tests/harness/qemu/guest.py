@@ -3,7 +3,6 @@
 import contextlib
 import pathlib
 import shlex
-import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -134,10 +133,9 @@ class Guest(mirror_machines.MirrorNode):
     def set_clock(self) -> None:
         """Does the work of a time server. The cluster reports clocks that differ by a quarter of a second."""
         def is_set() -> bool:
-            began = time.time()
+            # `date --set` would not do: on a slow host, the start of a program alone takes longer.
             # On a busy host, a new session gets a processor sooner.
-            self.run("date", f"--set=@{began}", start_new_session=True)
-            return time.time() - began < 0.15
+            return float(labs.run(*self.command("--set-clock"), start_new_session=True).stdout) < 0.15
         labs.wait_until(is_set, BOOT_SECONDS, f"{self.name} sets its clock without delay", 0.5)
 
     def configure_network(self, interfaces: str) -> None:
