@@ -392,6 +392,11 @@ class Lab(Site[Any]):
             self.destroy()
 
 
+def unwind_on_sigterm() -> None:
+    """Call it in a program that makes labs. Their machines would outlive a process that ends without unwinding."""
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+
 def saved_options(name):
     """The constructor arguments of the running lab of that name; LabError when there is none."""
     try:

@@ -136,6 +136,7 @@ def main():
     for name in arguments.names:
         if not any(chosen_flows(client, [name]) for client in clients):
             sys.exit(f"run.py: {name} names no client or flow that is tried on Debian {arguments.debian}")
+    sides.labs.unwind_on_sigterm()
     roots = installed.install(packages, clients, arguments.work.resolve(), arguments.debian)
     lines, reasons, failed, passed = [], [], 0, 0
     for client in clients:

@@ -47,6 +47,7 @@ def main() -> None:
     arguments = parser.parse_args()
     if os.geteuid() != 0:
         sys.exit("run.py: the guests need root, for their disks and their network")
+    labs.unwind_on_sigterm()
     began = time.monotonic()
     cluster = MixedCluster("arm64", roots.work_folder(arguments.work, image.DEBIAN))
     packages = []

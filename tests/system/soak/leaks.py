@@ -10,7 +10,6 @@ import collections
 import contextlib
 import os
 import pathlib
-import signal
 import sys
 import time
 
@@ -169,7 +168,7 @@ def main():
         parser.error("--minutes must be at least 3, and --operations must be positive")
     if args.mirror and not any(args.packages.glob("systole*.deb")):
         parser.error(f"no packages in {args.packages}: ./dev package builds them")
-    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    labs.unwind_on_sigterm()
     with (leaks_mirror.running(args.lab or "soak-mirror", args.packages, args.work) if args.mirror else
           running(args.lab or "soak-leaks", args.stage.resolve(), args.operations / seconds)) as workload:
         return 0 if judge(workload, seconds) else 1

@@ -8,7 +8,6 @@ import collections
 import os
 import pathlib
 import random
-import signal
 import subprocess
 import sys
 import time
@@ -80,7 +79,7 @@ def main() -> int:
     """Returns the exit status."""
     args = parse_arguments()
     # The lab must be removed after `kill` and `timeout` too.
-    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    labs.unwind_on_sigterm()
     if args.self_test:
         os.environ.update(LAB_NAME=f"{args.lab}-self", LAB_STAGE=str(args.stage))
         return suite.run(pathlib.Path(__file__).resolve().parent, [])

@@ -131,8 +131,7 @@ def main() -> int:
     """Returns the exit status."""
     arguments = parse_arguments()
     roots.enter_mount_namespace()
-    # The machines would outlive a process that ends without unwinding.
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    labs.unwind_on_sigterm()
     is_month = "month" in arguments.parts
     folder = arguments.work.resolve() / (arguments.folder or (month.folder_name(arguments) if is_month else "standby"))
     folder.mkdir(parents=True, exist_ok=True)

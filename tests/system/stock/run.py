@@ -36,6 +36,7 @@ def main() -> int:
     packages = sorted(arguments.packages.glob("*.deb"))
     if not packages:
         sys.exit(f"run.py: no packages in {arguments.packages}: ./dev package --debian 13 builds them")
+    labs.unwind_on_sigterm()
     began = time.monotonic()
     cluster = Cluster(arguments.lab, roots.work_folder(arguments.work, image.DEBIAN))
     cluster.image.install(packages)
@@ -46,7 +47,12 @@ def main() -> int:
             cluster.save_guests()
         report("The cluster is saved", began)
     os.environ.update(LAB_NAME=cluster.name, LAB_WORK=str(cluster.image.work), LAB_LOGS=str(arguments.logs))
-    status = suite.run(pathlib.Path(__file__).resolve().parent, arguments.names)
+    try:
+        status = suite.run(pathlib.Path(__file__).resolve().parent, arguments.names)
+    except KeyboardInterrupt:
+        # unittest skips the cleanups of an interrupted test.
+        cluster.destroy()
+        raise
     report("The tests have ended", began)
     return status
 

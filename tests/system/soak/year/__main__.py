@@ -9,7 +9,6 @@ import contextlib
 import os
 import pathlib
 import random
-import signal
 import sys
 import time
 
@@ -17,6 +16,7 @@ from tests.faults.mirror import outcome, report
 from tests.faults.mirror.runner import logging
 from tests.faults.runner import LOGS, SITE_ERRORS
 from tests.faults.site import IPMI, WITNESS
+from tests.harness import lab as labs
 from tests.harness.uml import image
 from tests.system.soak.year import alerts, events, trial, verdict
 from tests.system.soak.year.site import KIND, YearSite
@@ -110,7 +110,7 @@ def live(args: argparse.Namespace, stack: contextlib.ExitStack) -> bool:
 def main() -> int:
     """Returns the exit status."""
     args = parse_arguments()
-    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    labs.unwind_on_sigterm()
     (args.work / LOGS).mkdir(parents=True, exist_ok=True)
     print(f"Replay with --device {args.device} --seed {args.seed}. The logs are in {args.work / LOGS}.", flush=True)
     with contextlib.ExitStack() as stack:
