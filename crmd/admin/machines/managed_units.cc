@@ -86,6 +86,12 @@ Step disable_step(Machine& machine, const std::string& unit) {
     if (!aliases) return aliases.error();
     links->insert(links->end(), aliases->begin(), aliases->end());
     *was_enabled = is_enabled_unit_or_script(Unit(*shown));
+    // A package often starts its unit before that has valid settings. On a standby, nothing else
+    // would end that state, and systemd would call the machine degraded.
+    if (Unit(*shown).value("ActiveState") == "failed") {
+      if (auto done = machine.execute({{"systemctl", "reset-failed", "--", unit}}); !done)
+        return done;
+    }
     if (links->empty()) return machine.execute({{"systemctl", "disable", "--", unit}});
     Job job{{"sh", "-c", kDisableAndKeepLinks, unit}};
     for (const FileInfo& link : *links) job.argv.insert(job.argv.end(), {link.target, link.path});

@@ -18,7 +18,7 @@ UnitNames managed_units(xml::Element element);
 base::Result<std::vector<FileInfo>> links_of_unit(Machine& node, const std::string& unit);
 
 /// Keeps a unit from starting at boot. Unlike `systemctl disable`, it keeps the link to a unit file
-/// that lies outside of systemd's folders.
+/// that lies outside of systemd's folders. A failed unit becomes inactive.
 Step disable_step(Machine& machine, const std::string& unit);
 
 /// Taking it back starts those of the units that were active, and the units that stopped with them.
