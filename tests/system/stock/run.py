@@ -4,6 +4,7 @@ Needs root. With LAB_KEEP=1, the guests of the last test keep running.
 """
 
 import argparse
+import contextlib
 import os
 import pathlib
 import sys
@@ -47,12 +48,10 @@ def main() -> int:
             cluster.save_guests()
         report("The cluster is saved", began)
     os.environ.update(LAB_NAME=cluster.name, LAB_WORK=str(cluster.image.work), LAB_LOGS=str(arguments.logs))
-    try:
-        status = suite.run(pathlib.Path(__file__).resolve().parent, arguments.names)
-    except KeyboardInterrupt:
+    with contextlib.ExitStack() as stack:
         # unittest skips the cleanups of an interrupted test.
-        cluster.destroy()
-        raise
+        stack.push(cluster)
+        status = suite.run(pathlib.Path(__file__).resolve().parent, arguments.names)
     report("The tests have ended", began)
     return status
 
