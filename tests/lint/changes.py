@@ -13,6 +13,8 @@ from tests.lint import history
 BASELINE = "tests/lint/tidy_baseline"
 # A change to one of these can change the findings in every file.
 SETTINGS = (".clang-tidy", "tests/lint/tidy.py")
+# clang-tidy needs about half a minute for a file on a slow machine.
+MOST_FILES_WITHOUT_REMINDER = 20
 INCLUDE = re.compile(r'^\s*#\s*include\s+"(.+?)"', re.M)
 
 
@@ -52,6 +54,14 @@ def to_check(root: Path, paths: list[str], includers: bool = True) -> list[str]:
         return paths
     affected = with_includers(root, changed) if includers else changed
     return [path for path in paths if path in affected]
+
+
+def reminder(root: Path, paths: list[str]) -> str | None:
+    """Asks for a new baseline if many of `paths` are due. A developer's cache hides the time that they cost a new machine."""
+    due = [path for path in to_check(root, paths, includers=False) if path.endswith((".cc", ".h"))]
+    if len(due) <= MOST_FILES_WITHOUT_REMINDER:
+        return None
+    return f"a new machine runs clang-tidy on {len(due)} changed files. Commit, run './dev lint --record', and commit {BASELINE}."
 
 
 def is_committed(root: Path) -> bool:

@@ -90,6 +90,8 @@ def main() -> int:
     print(f"lint: {len(paths)} files are new since {RELEASE_1}; {outcome}")
     if arguments.record and not failed:
         changes.record(ROOT)
+    if reminder := changes.reminder(ROOT, new):
+        print(f"lint: {reminder}")
     return 1 if failed else 0
 
 

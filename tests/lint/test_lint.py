@@ -137,6 +137,14 @@ class Changes(FolderTest):
         self.assertEqual(changes.to_check(self.root, [*self.FILES, "lib/d.cc"]), ["lib/c.cc", "lib/d.cc"])
         self.assertFalse(changes.is_committed(self.root))
 
+    def test_many_changed_files_bring_a_reminder_until_the_next_baseline(self):
+        paths = [self.write(f"lib/new{number}.cc", "") for number in range(changes.MOST_FILES_WITHOUT_REMINDER + 1)]
+        self.commit()
+        self.assertIsNone(changes.reminder(self.root, [*self.FILES, *paths[1:], self.write("tool.py", "")]))
+        self.assertIn(f"{len(paths)} changed files", changes.reminder(self.root, [*self.FILES, *paths]))
+        changes.record(self.root)
+        self.assertIsNone(changes.reminder(self.root, [*self.FILES, *paths]))
+
     def test_other_settings_select_everything(self):
         self.write(".clang-tidy", "Checks: '*'\n")
         self.assertEqual(changes.to_check(self.root, self.FILES), self.FILES)
