@@ -1,3 +1,4 @@
+#include <malloc.h>
 #include <signal.h>
 
 #include <chrono>
@@ -52,7 +53,18 @@ base::Result<void> prepare(const Settings& settings) {
   return daemon::become_daemon_user();
 }
 
+/// libqb allocates and clears 1 MiB for each connection to Corosync, and uses little of it. By
+/// default, glibc takes such blocks from the heap once it has freed the first one. Each short
+/// connection could then leave another MiB resident.
+void keep_large_blocks_out_of_heap() {
+  constexpr int kLargeBlock = 1 << 20;
+  mallopt(M_MMAP_THRESHOLD, kLargeBlock);
+  // That call also ends the adjustment of this limit, which glibc would have raised this far.
+  mallopt(M_TRIM_THRESHOLD, 2 * kLargeBlock);
+}
+
 int run() {
+  keep_large_blocks_out_of_heap();
   process::keep_priority_from_children();
   daemon::set_up_process(kProgram);
   process::raise_descriptor_limit();
