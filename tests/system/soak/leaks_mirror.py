@@ -5,6 +5,7 @@ import pathlib
 import time
 from collections.abc import Iterator
 
+from tests.harness import lab as labs
 from tests.harness.site import SECONDS, YES
 from tests.harness.uml import image
 from tests.harness.uml.mirror_site import MirrorSite
@@ -21,11 +22,12 @@ for path, word in (("/metrics", b"ha_cluster_corosync_quorate 1"), ("/api/v1/sta
     assert word in urllib.request.urlopen(request).read(), path
 """
 SAMPLES_PER_ROUND = 5
+FOLLOWING_SECONDS = 2 * SECONDS
 
 
 class MirrorWorkload:
-    """Each round writes to the mirror, verifies it, moves its service, changes a file that the standby follows, and reads
-    the dashboard."""
+    """Each round writes to the mirror, verifies it, moves its service, and reads the dashboard. It also changes a file, if
+    the last change has followed."""
 
     # The run fails if it does not find these, because its workload would have lost its purpose.
     needed_programs = ("systole-mirror", "systole-lvs-checker", "systole-observer", "systole-guard", "systole-dashboard",
@@ -34,6 +36,7 @@ class MirrorWorkload:
     def __init__(self, site: MirrorSite) -> None:
         self.site = site
         self.rounds = 0
+        self.changes, self.changed_at = 0, 0.0
         self.sampler = growth.Sampler()
         site.add_witness()
         site.boot()
@@ -52,11 +55,23 @@ class MirrorWorkload:
         site.nodes[0].run("systemctl restart systole-dashboard")
         site.wait(lambda: site.nodes[0].succeeds("python3 /srv/scrape.py") and site.is_whole(), "the dashboard answers")
 
+    def change_file(self) -> None:
+        """Each node edits a file of its own, because a file that the nodes change in turns soon stops following."""
+        turn = self.changes % 2
+        node = self.site.nodes[turn]
+        if self.changes and not node.succeeds(f"grep -qx {self.changes} /etc/change{1 - turn}.conf"):
+            if time.monotonic() > self.changed_at + FOLLOWING_SECONDS:
+                raise labs.LabError(f"change {self.changes} has not followed to {node.name}")
+            return
+        self.changes, self.changed_at = self.changes + 1, time.monotonic()
+        node.run(f"echo {self.changes} >/etc/change{turn}.conf")
+
     def run_round(self) -> None:
         """The nodes take turns."""
         node = self.site.nodes[self.rounds % 2]
         node.run(f"systole move files {node.name} {YES}", timeout=SECONDS)
-        node.run(f"head -c 4M /dev/urandom >/srv/files/data && sync /srv/files/data && echo {self.rounds} >/etc/round.conf")
+        node.run("head -c 4M /dev/urandom >/srv/files/data && sync /srv/files/data")
+        self.change_file()
         node.run("systole mirror verify files --yes", timeout=SECONDS)
         self.rounds += 1
         for _ in range(SAMPLES_PER_ROUND):
@@ -74,7 +89,7 @@ class MirrorWorkload:
 
     def summary(self) -> str:
         """What has been done so far."""
-        return f"{self.rounds} rounds"
+        return f"{self.rounds} rounds, {self.changes} changes of files"
 
 
 @contextlib.contextmanager
