@@ -91,12 +91,6 @@ int run(const std::vector<std::string>& words) {
     return done ? 0 : 1;
   }
   if (words[0] == "owners") return print_owners({words.begin() + 1, words.end()});
-  if (words[0] == "await-alignment") {
-    // Without systemd or a key, no follower runs that could carry out the order.
-    if (access("/run/systemd/system", F_OK) == 0 && !read_own_node().value_or({}).key.empty())
-      follow::await_alignment();
-    return 0;
-  }
   if (words[0] == "files") {
     const std::string request = process::read_all(STDIN_FILENO, "the request").value_or("");
     return process::write_all(STDOUT_FILENO, follow::ask_follower(request)) ? 0 : 1;

@@ -145,9 +145,13 @@ std::string Observer::answer_command(std::string_view request) {
   if (!follower_error_.empty()) return follow::refusal({base::Errc::kIo, follower_error_});
   if (found_at_.count() == 0)
     return follow::refusal({base::Errc::kBusy, "the observer is starting"});
+  if (has_systemd_ && !view_.node().key.empty() && !view_.condition().only_votes) {
+    return follow::refusal(
+        {base::Errc::kNotFound, "the nodes compare their files only if the cluster has a service"});
+  }
   return follow::refusal({base::Errc::kUnsupported,
-                          "the nodes compare their files only if the cluster has a service, and "
-                          "they have systemd and a key for Corosync"});
+                          "a node compares its files only if it runs services, and has systemd and "
+                          "a key for Corosync"});
 }
 
 void Observer::watch_owners(Survey& survey) {

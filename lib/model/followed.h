@@ -14,6 +14,9 @@ inline constexpr const char* kFollowedFile = "/run/systole-observer/followed-1";
 inline constexpr const char* kAlignmentOrder = "/var/lib/systole/follow/align-1";
 inline constexpr std::string_view kReplacingOrder = "replace";
 
+/// The one reason for a pause that ends by itself. It ends the text of such a difference.
+inline constexpr std::string_view kPackagesPause = "is installing packages";
+
 /// The first row of what `systole-observer files` reads and prints; see rows.h. A request has a row
 /// "word,WORD" for each word. The answer has the row "error,NUMBER,MESSAGE", or these:
 ///

@@ -13,7 +13,9 @@ systole_library(crmd_admin_services
     edit_review.cc
     engine.cc
     file_copies.cc
+    first_copy.cc
     first_start.cc
+    follower_request.cc
     job_copy.cc
     jobs.cc
     following.cc

@@ -1,6 +1,7 @@
 #include "crmd/admin/services/following.h"
 
 #include "crmd/admin/services/comparison.h"
+#include "crmd/admin/services/first_copy.h"
 #include "crmd/survey/request.h"
 #include "lib/base/strings.h"
 #include "lib/model/followed.h"
@@ -79,12 +80,10 @@ void Following::add_steps(change::Plan& plan, EditReview& review) const {
   const auto align = [&node, &review, file, order] {
     base::Result<void> done = node.write(file, order);
     refresh_all(review.nodes());
-    // The next service may need the accounts.
-    if (done && order == model::kReplacingOrder)
-      done = node.execute({{observer::program_path(), "await-alignment"}});
     return done;
   };
   plan.steps[Phase::kAfterCommit].push_back({.run = align});
+  if (is_first_) plan.steps[Phase::kAfterCommit].push_back(await_first_copy(node, review.nodes()));
 }
 
 }  // namespace systole::crmd::services

@@ -19,7 +19,7 @@ class Following {
   void add(xml::Element configuration, const Difference& difference, EditReview& review);
   /// Is called after the other edits, which may have set the property too.
   void edit(xml::Element configuration) const;
-  /// Announces the alignment, and adds its step after the commit.
+  /// Announces the alignment, and adds its steps after the commit.
   void add_steps(change::Plan& plan, EditReview& review) const;
 
  private:

@@ -3,12 +3,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <thread>
-
 #include "crmd/observer/follow/commands.h"
 #include "lib/base/log.h"
-#include "lib/base/strings.h"
-#include "lib/model/followed.h"
 
 namespace systole::observer::follow {
 namespace {
@@ -60,14 +56,6 @@ std::string ask_follower(std::string_view request) {
   if (!fd) return refusal({base::Errc::kNotConnected, "the cluster does not run there"});
   const auto answer = history::exchange(fd->get(), request, std::chrono::minutes(10));
   return answer ? *answer : refusal(answer.error());
-}
-
-void await_alignment() {
-  const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-  while (std::chrono::steady_clock::now() < end &&
-         (access(model::kAlignmentOrder, F_OK) == 0 ||
-          ask_follower(base::cat(model::kFilesHeading, " word,list")).contains(",follows,")))
-    std::this_thread::sleep_for(std::chrono::milliseconds(200));
 }
 
 }  // namespace systole::observer::follow

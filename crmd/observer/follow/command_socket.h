@@ -30,8 +30,4 @@ class CommandSocket {
 /// The answer of this node's daemon, or a refusal in the same format.
 std::string ask_follower(std::string_view request);
 
-/// Waits until this node has carried out model::kAlignmentOrder and the others have its versions,
-/// but for at most a minute.
-void await_alignment();
-
 }  // namespace systole::observer::follow

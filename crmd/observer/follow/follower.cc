@@ -229,7 +229,7 @@ void Follower::read_cluster() {
                   .processor = own_processor()};
   if (facts.pause.empty() &&
       std::abs(std::time(nullptr) - context_.packages.last_change()) < kQuietTime.count())
-    facts.pause = "is installing packages";
+    facts.pause = model::kPackagesPause;
   replica_->set_facts(std::move(facts));
   tree_.surroundings().cluster_mounts = view.facts().mounts;
   if (Scope wanted = wanted_scope(); wanted != scope_ || now >= scan_due_) {

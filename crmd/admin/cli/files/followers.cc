@@ -5,9 +5,8 @@
 #include <thread>
 #include <utility>
 
-#include "crmd/survey/request.h"
+#include "crmd/admin/services/follower_request.h"
 #include "lib/base/strings.h"
-#include "lib/model/followed.h"
 
 namespace systole::crmd::files_command {
 
@@ -24,23 +23,14 @@ base::Result<std::string> Followers::name_of(const std::string& node) {
 base::Result<Rows> Followers::ask(const std::string& node, const Words& words) {
   const auto machine = session(node);
   if (!machine) return machine.error();
-  std::string request(model::kFilesHeading);
-  for (const std::string& word : words) model::append_row({"word", word}, request);
   const auto began = std::chrono::steady_clock::now();
   bool has_told = false;
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
-    const auto text =
-        (*machine)->run({{observer::program_path(), "files"}, request, std::chrono::minutes(11)});
-    if (!text) return text.error();
-    Rows rows;
-    for (const std::string_view each : model::rows_after(model::kFilesHeading, *text))
-      rows.emplace_back(each);
-    if (rows.empty() || rows.front()[0] != "error") return rows;
-    const base::Errc code =
-        base::errc_from_legacy(base::parse_integer<int>(rows.front()[1]).value_or(0));
-    const std::string message = base::cat((*machine)->name(), ": ", rows.front()[2]);
+    auto rows = services::ask_follower(**machine, words);
+    if (rows) return rows;
+    const auto& [code, message] = rows.error();
     const auto waited = std::chrono::steady_clock::now() - began;
-    if (code != base::Errc::kBusy || waited > std::chrono::minutes(5)) return {code, message};
+    if (code != base::Errc::kBusy || waited > std::chrono::minutes(5)) return rows;
     if (waited > std::chrono::seconds(5) && !std::exchange(has_told, true))
       call_.warn("waiting for " + message.substr(0, message.find("; try again")));
   }

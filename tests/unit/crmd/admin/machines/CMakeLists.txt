@@ -10,6 +10,7 @@ systole_test(crmd_admin_machines_test
     fake_storage.cc
     fake_witness.cc
     fault_fixture.cc
+    first_copy_test.cc
     mirror_link_test.cc
     service_commands_test.cc
     ssh_routes_test.cc

@@ -9,6 +9,7 @@
 #include "crmd/survey/request.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "lib/model/followed.h"
 #include "lib/model/rows.h"
 #include "tests/unit/crmd/admin/machines/fake_world.h"
 
@@ -59,11 +60,29 @@ machines::JobResult answer_request(const Process& process, std::string_view line
       model::readiness_value({.services = {{profile->service, profile->node, true, findings}}}));
 }
 
+/// The fact "files" has a line for each answer, and the last one repeats. The word "align" in
+/// front of an answer carries out the order. Without the fact, no files follow on the node.
+machines::JobResult list_files(Host& host) {
+  std::string answer = base::cat("error,", base::legacy_number(base::Errc::kUnsupported), ",none");
+  if (const auto found = host.memory.find("files"); found != host.memory.end()) {
+    const std::size_t end = found->second.find('\n');
+    answer = found->second.substr(0, end);
+    if (end != std::string::npos) found->second.erase(0, end + 1);
+  }
+  constexpr std::string_view kAlign = "align ";
+  if (answer.starts_with(kAlign)) {
+    host.files.erase(model::kAlignmentOrder);
+    answer.erase(0, kAlign.size());
+  }
+  return printed(base::cat(model::kFilesHeading, " ", answer));
+}
+
 }  // namespace
 
 machines::JobResult fake_observer(const Process& process) {
   if (process.host.memory.contains("no observer")) return exited(127);
-  if (process.has("refresh") || process.has("await-alignment")) return printed();
+  if (process.has("refresh")) return printed();
+  if (process.has("files")) return list_files(process.host);
   if (process.has("defaults")) {
     std::string paths;
     for (const std::string_view path : base::split(process.input, "\n")) {
