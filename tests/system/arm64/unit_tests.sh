@@ -13,7 +13,9 @@ GTEST_FILTER=-Child.IsAnError_WhenTheProgramDoesNotExist:Child.IsAnError_WhenThe
 GTEST_FILTER=$GTEST_FILTER:Child.IsAnError_WhenTheEnvironmentIsTooLong:AgentRunnerTest.NamesAnAgentThatDoesNotExist
 GTEST_FILTER=$GTEST_FILTER:Metadata.IsAnErrorThatNamesTheAgent_WhenItDoesNotExist
 # For the same reason, a child may still have its parent's name when the parent goes on.
-export GTEST_FILTER="$GTEST_FILTER:ProcessGroup.NamesItsLiveMembers"
+GTEST_FILTER=$GTEST_FILTER:ProcessGroup.NamesItsLiveMembers
+# Of the netlink protocols that we use, qemu-user offers only the one for routing.
+export GTEST_FILTER="$GTEST_FILTER:GenericNetlink.FindsAFamily"
 # Emulated programs are about ten times as slow.
 find build/release/tests -name CTestTestfile.cmake -exec sed -i -E 's/TIMEOUT "([0-9]+)"/TIMEOUT "\10"/' {} +
 programs=$(find build/release/tests -maxdepth 1 -type f -executable -printf '%f|')

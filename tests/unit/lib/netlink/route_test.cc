@@ -100,7 +100,11 @@ TEST_F(RouteNetlink, ListsAddresses_DumpOfManyDatagrams) {
 TEST_F(RouteNetlink, ReportsWhatIsMissing) {
   EXPECT_EQ(find_link(*socket_, "absent").error().code, base::Errc::kNotFound);
   EXPECT_EQ(find_link(*socket_, 999).error().code, base::Errc::kNotFound);
+}
+
+TEST(GenericNetlink, FindsAFamily) {
   base::Result<Socket> generic = Socket::open(Protocol::kGeneric);
+  ASSERT_TRUE(generic) << generic.error().message;
   EXPECT_EQ(*generic->generic_family("nlctrl"), 16);
   EXPECT_EQ(generic->generic_family("no-such-family").error().code, base::Errc::kNotFound);
 }
