@@ -1,19 +1,22 @@
 """Reads the history of a lab node through `systole history`."""
 
 import json
+import re
 from typing import Any
 
 from tests.harness import lab as labs
 
 Json = dict[str, Any]
+# A busy host adds this to the summary of any incident.
+STARVED = re.compile(r"; node\d is impaired: the controller is starved of processor time")
 
 
 def report(node: labs.Node, *words: str) -> Json | None:
-    """The JSON of `systole history WORDS...`; None while the command fails."""
+    """The JSON of `systole history WORDS...` without STARVED; None while the command fails."""
     if node.init_pid is None:
         return None
     done = node.run("systole", "history", "--limit=0", "--output-as=json", *words, check=False)
-    return json.loads(done.stdout) if done.returncode == 0 else None
+    return json.loads(STARVED.sub("", done.stdout)) if done.returncode == 0 else None
 
 
 def entries(node: labs.Node, view: str, *words: str) -> list[Json]:

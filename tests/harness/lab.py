@@ -171,7 +171,8 @@ class Node(Computer):
     def programs(self):
         """What the node runs: our programs over the machine's, Corosync and the manager."""
         return {"LAB_STAGE": str(self.lab.stage or ""), "LAB_ROOT": ":".join(self.lab.root), "LAB_MANAGER": self.lab.manager,
-                "LAB_COROSYNC": "yes", "LAB_COROSYNC_TUNABLES": os.environ.get("LAB_COROSYNC_TUNABLES", "")}
+                "LAB_COROSYNC": "yes", "LAB_COROSYNC_TUNABLES": os.environ.get("LAB_COROSYNC_TUNABLES", ""),
+                "LAB_PARALLEL": os.environ.get("LAB_PARALLEL", "")}
 
     def start(self):
         """Power on: the network is made anew, what was on disk is still there."""

@@ -85,13 +85,20 @@ chmod 0640 /srv/authkey
 export PCMK_authkey_location=/srv/authkey PCMK_logfacility=none
 corosync_pid=
 if [ "$LAB_COROSYNC" = yes ]; then
-    GLIBC_TUNABLES=${LAB_COROSYNC_TUNABLES:-} corosync -f &
+    # Corosync's start takes most of a second. With real-time priority, it would halt the nodes of the other labs,
+    # so it gets that priority afterwards.
+    launcher=()
+    [ -z "${LAB_PARALLEL:-}" ] || launcher=(setpriv --bounding-set -sys_nice)
+    GLIBC_TUNABLES=${LAB_COROSYNC_TUNABLES:-} "${launcher[@]}" corosync -f &
     corosync_pid=$!
 fi
 
-if [ "$LAB_MANAGER" != none ]; then
+if [ "$LAB_MANAGER" != none ] || [ -n "${LAB_PARALLEL:-}" ]; then
     (
         until [ -z "$corosync_pid" ] || corosync-cmapctl runtime.config.totem.token >/dev/null 2>&1; do sleep 0.1; done
+        # Where this fails, Corosync would have failed too, and gone on.
+        [ -z "$corosync_pid" ] || [ -z "${LAB_PARALLEL:-}" ] || chrt --all-tasks --rr --pid 99 "$corosync_pid" || true
+        [ "$LAB_MANAGER" != none ] || exit 0
         # As `Restart=on-failure`, `RestartSec=1s` and exit code 100 (do not restart) of the unit.
         while true; do
             code=0

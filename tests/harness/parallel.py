@@ -39,7 +39,8 @@ def _run_captured(index: int) -> Outcome:
         return dataclasses.replace(outcome, output=log.read())
 
 
-def _name_lab(numbers: "multiprocessing.SimpleQueue[int]") -> None:
+def _prepare_worker(numbers: "multiprocessing.SimpleQueue[int]") -> None:
+    os.environ["LAB_PARALLEL"] = "1"
     os.environ["LAB_NAME"] = f"{os.environ.get('LAB_NAME', 'test')}{numbers.get()}"
 
 
@@ -56,7 +57,7 @@ def run_classes(tests: list[unittest.TestCase], runner: Runner, jobs: int) -> It
     for number in range(1, jobs + 1):
         numbers.put(number)
     sys.stdout.flush()
-    with ProcessPoolExecutor(jobs, context, _name_lab, (numbers,)) as pool:
+    with ProcessPoolExecutor(jobs, context, _prepare_worker, (numbers,)) as pool:
         for done in as_completed([pool.submit(_run_captured, index) for index in range(len(_JOBS))]):
             yield done.result()
     yield from map(runner, alone)

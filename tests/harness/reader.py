@@ -7,7 +7,7 @@ import select
 from collections.abc import Mapping
 from typing import Protocol
 
-from tests.harness import examples
+from tests.harness import examples, history
 from tests.harness.devices import ipmi
 from tests.harness.site import Computer
 
@@ -15,8 +15,6 @@ from tests.harness.site import Computer
 ANSWERS = {r"[Pp]assword[^\n]*: $": f"{ipmi.PASSWORD}\n", r"\[y/N\] $": "y\n", r"\?token=\w+\n": "\x03"}
 SILENCE_SECONDS = 300
 WAIT_SECONDS = 180
-# A busy host adds this to an incident in the history, where it stays.
-STARVED = re.compile(r"; node\d is impaired: the controller is starved of processor time")
 
 
 class Login(Protocol):
@@ -59,5 +57,5 @@ def type_example(machine: Computer, example: str, status: int = 0, names: Mappin
 
 def await_example(machine: Computer, example: str) -> None:
     """Repeats an example that changes nothing until the cluster has reached the state that it shows."""
-    examples.follow(example, lambda command: STARVED.sub("", machine.run(f"cd; {command}", check=False).stdout),
+    examples.follow(example, lambda command: history.STARVED.sub("", machine.run(f"cd; {command}", check=False).stdout),
                     seconds=WAIT_SECONDS)

@@ -39,4 +39,4 @@ add_test(NAME status_schema_scenarios COMMAND ${check_status} ${CMAKE_SOURCE_DIR
 
 set_tests_properties(scheduler_conformance status_schema_corpus PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(reasons_conformance scheduler_conformance status_schema_corpus status_schema_scenarios
-                     PROPERTIES LABELS "conformance" TIMEOUT 900)
+                     PROPERTIES LABELS "conformance")

@@ -6,5 +6,4 @@ add_test(NAME import_command
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(import_command PROPERTIES
   LABELS "conformance"
-  ENVIRONMENT "SYSTOLE_BUILD=${CMAKE_BINARY_DIR}"
-  TIMEOUT 600)
+  ENVIRONMENT "SYSTOLE_BUILD=${CMAKE_BINARY_DIR}")

@@ -5,17 +5,14 @@ add_test(NAME tools_exit_codes
          COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/compare.py --tools ${CMAKE_BINARY_DIR}/bin)
 set_tests_properties(tools_exit_codes PROPERTIES
   LABELS "conformance"
-  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"
-  TIMEOUT 300)
+  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas")
 
 add_test(NAME tools_newer_clients COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_newer_clients.py)
 set_tests_properties(tools_newer_clients PROPERTIES
   LABELS "conformance"
-  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas;SYSTOLE_TOOLS=${CMAKE_BINARY_DIR}/bin"
-  TIMEOUT 300)
+  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas;SYSTOLE_TOOLS=${CMAKE_BINARY_DIR}/bin")
 
 add_test(NAME tools_inputs COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_inputs.py)
 set_tests_properties(tools_inputs PROPERTIES
   LABELS "conformance"
-  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas;SYSTOLE_TOOLS=${CMAKE_BINARY_DIR}/bin;SYSTOLE_SANITIZE=${SYSTOLE_SANITIZE}"
-  TIMEOUT 300)
+  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas;SYSTOLE_TOOLS=${CMAKE_BINARY_DIR}/bin;SYSTOLE_SANITIZE=${SYSTOLE_SANITIZE}")

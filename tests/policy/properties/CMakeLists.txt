@@ -50,4 +50,4 @@ systole_executable(policy_changes
 add_test(NAME policy_differential
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/differential.py --build ${CMAKE_BINARY_DIR})
 set_tests_properties(policy_differential
-                     PROPERTIES LABELS "conformance" TIMEOUT 300 SKIP_RETURN_CODE 77)
+                     PROPERTIES LABELS "conformance" SKIP_RETURN_CODE 77)

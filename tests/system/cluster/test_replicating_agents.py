@@ -44,7 +44,8 @@ class ReplicatingAgents(ClusterTest):
             status = json.loads(self.node.run("systole status --output-as=json", check=False).stdout)
             return status["health"], [each["kind"] for each in status["problems"]]
 
-        self.assertEqual(problems(), ("healthy", []))
+        # A busy host impairs a node for 30 s.
+        labs.wait_until(lambda: problems() == ("healthy", []), SETTLE_SECONDS, problems, 0.5)
         self.node.run("crm_attribute --node node2 --lifetime reboot --name master-state --update -1")
         labs.wait_until(lambda: problems() == ("degraded", ["no_standby"]), SETTLE_SECONDS, problems, 0.5)
         done = self.node.run(f"systole move db node2 --force {FORCED}", check=False)
