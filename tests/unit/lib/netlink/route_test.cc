@@ -27,6 +27,7 @@ class RouteNetlink : public testing::Test {
   }
 
   static void ip(const std::string& arguments) {
+    // NOLINTNEXTLINE(bugprone-command-processor): the arguments are constants of these tests.
     ASSERT_EQ(std::system(("ip " + arguments).c_str()), 0) << arguments;
   }
 
