@@ -216,6 +216,8 @@ Result<bool> Application::run_steps(Plan& plan, machines::Runner* runner) {
                   },
                   .is_atomic = true});
   for (const auto& [phase, steps] : plan.steps) {
+    // These steps would be a point of no return.
+    if (phase == Phase::kAfterCommit && is_abandoned_) continue;
     const auto done = runner != nullptr ? runner->run_before_commit(steps) : run_plainly(steps);
     if (done) continue;
     if (phase != Phase::kAfterCommit) return done.error();
@@ -343,6 +345,7 @@ void Application::follow(const Preview& preview, const Commit& done) {
   const Settling settling = await(done.cib.root(), scope);
   operations_.insert(operations_.end(), settling.operations.begin(), settling.operations.end());
   if (settling.is_abandoned) {
+    is_abandoned_ = true;
     verdict_ = Verdict::kDiffers;
     for (const Operation& each : settling.operations) {
       if (each.failed) differences_.push_back(each.text());

@@ -109,6 +109,7 @@ class Application {
   std::vector<Operation> operations_;
   std::vector<std::string> differences_;
   Abandonment abandons_;  ///< for the next wait
+  bool is_abandoned_ = false;
 };
 
 /// Asks on standard error, so that the question is seen when the output is redirected. kCancelled

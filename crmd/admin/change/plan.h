@@ -31,7 +31,8 @@ struct Plan : Preview {
   PhasedSteps steps{};
   /// Another change follows, which must wait for this one despite --no-wait.
   bool must_settle = false;
-  /// Ends the wait early. The runner can then still take back the steps before the commit.
+  /// Ends the wait early. The steps after the commit are then left out, so that the runner can
+  /// still take back those before it.
   Abandonment abandons{};
 };
 

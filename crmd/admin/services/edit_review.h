@@ -30,6 +30,7 @@ class EditReview {
   /// Also examines a primitive that stays as it is.
   void examine_again(const std::string& id) { again_.insert(id); }
 
+  const cli::Call& call() const { return call_; }
   Nodes& nodes() { return nodes_; }
   Work& work() { return work_; }
   /// REQUIRES: the reach is not kOnlyValidation.

@@ -165,7 +165,7 @@ void FirstStarts::show_errors(change::Application& application) const {
   }
 }
 
-Result<void> FirstStarts::take_back(change::Application& application) {
+Result<void> FirstStarts::take_back(change::Application& application, const Following& following) {
   CHECK(way_back_.has_value());
   WayBack& way = *way_back_;
   const std::string& name = added_.front().name;
@@ -180,7 +180,7 @@ Result<void> FirstStarts::take_back(change::Application& application) {
     if (!done) way.resume();
   }
   if (done) done = way.stop_service();
-  if (done) done = way.delete_service();
+  if (done) done = way.delete_service(std::bind_front(&Following::take_back, &following));
   if (!done) {
     return {done.error().code, cat(done.error().message, "\n", name,
                                    " stays in the cluster, with its data. Repair it, ",
@@ -193,12 +193,12 @@ Result<void> FirstStarts::take_back(change::Application& application) {
   return {};
 }
 
-Result<void> FirstStarts::finish(change::Application& application) {
+Result<void> FirstStarts::finish(change::Application& application, const Following& following) {
   const change::Verdict verdict = application.verdict();
   // Until the cluster has settled, the guardians keep the constraints.
   if (verdict != change::Verdict::kSettled && verdict != change::Verdict::kDiffers) return {};
   if (verdict == change::Verdict::kDiffers) show_errors(application);
-  Result<void> done = has_failed_ ? take_back(application) : Result<void>();
+  Result<void> done = has_failed_ ? take_back(application, following) : Result<void>();
   for (auto& [resource, guardian] : guardians_) guardian.remove_now(application, resource);
   return done;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "crmd/admin/change/temporary.h"
+#include "crmd/admin/services/following.h"
 #include "crmd/admin/services/way_back.h"
 #include "crmd/admin/services/writing.h"
 
@@ -34,11 +35,11 @@ class FirstStarts {
   /// Adds the guardians of these constraints, and the way back.
   void add_steps(change::Plan& plan, change::Application& application);
   /// Is called when the change has been carried out.
-  base::Result<void> finish(change::Application& application);
+  base::Result<void> finish(change::Application& application, const Following& following);
 
  private:
   void show_errors(change::Application& application) const;
-  base::Result<void> take_back(change::Application& application);
+  base::Result<void> take_back(change::Application& application, const Following& following);
 
   const facts::Source& source_;
   EditReview& review_;

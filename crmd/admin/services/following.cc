@@ -44,9 +44,15 @@ void Following::add(xml::Element configuration, const Difference& difference, Ed
   });
 }
 
-void Following::edit(xml::Element configuration) const {
-  if (is_first_ && !follow_setting(configuration))
-    change::set_property(configuration, model::kFollowProperty, "true");
+void Following::edit(xml::Element configuration) {
+  sets_property_ = is_first_ && !follow_setting(configuration);
+  if (sets_property_) change::set_property(configuration, model::kFollowProperty, "true");
+}
+
+void Following::take_back(xml::Element configuration) const {
+  if (!sets_property_) return;
+  change::remove_value(configuration.first_child("crm_config"), change::kProperties,
+                       model::kFollowProperty);
 }
 
 void Following::add_steps(change::Plan& plan, EditReview& review) const {
@@ -83,7 +89,8 @@ void Following::add_steps(change::Plan& plan, EditReview& review) const {
     return done;
   };
   plan.steps[Phase::kAfterCommit].push_back({.run = align});
-  if (is_first_) plan.steps[Phase::kAfterCommit].push_back(await_first_copy(node, review.nodes()));
+  if (is_first_ && !review.call().has(change::kNoWait))
+    plan.steps[Phase::kAfterCommit].push_back(await_first_copy(node, review.nodes()));
 }
 
 }  // namespace systole::crmd::services

@@ -18,13 +18,16 @@ class Following {
   /// Is called for each difference, with the configuration before the change.
   void add(xml::Element configuration, const Difference& difference, EditReview& review);
   /// Is called after the other edits, which may have set the property too.
-  void edit(xml::Element configuration) const;
+  void edit(xml::Element configuration);
+  /// Undoes edit(), so that the next attempt counts as the first service again.
+  void take_back(xml::Element configuration) const;
   /// Announces the alignment, and adds its steps after the commit.
   void add_steps(change::Plan& plan, EditReview& review) const;
 
  private:
   std::optional<std::string> model_;  ///< a node; empty for this one
   bool is_first_ = false;
+  bool sets_property_ = false;
   bool changes_jobs_ = false;
 };
 

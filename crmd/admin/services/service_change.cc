@@ -198,7 +198,8 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
   first_starts_.add_steps(*made, application);
   if (const auto done = review_.run(application, *std::move(made)); !done) return done.error();
   if (application.is_confirmed()) {
-    if (auto finished = first_starts_.finish(application); !finished) return finished.error();
+    if (auto finished = first_starts_.finish(application, following_); !finished)
+      return finished.error();
     release_unused_mount_points(source_, before, review_);
     remove_unused_conditions(source_, before, review_);
   }

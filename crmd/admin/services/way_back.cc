@@ -207,8 +207,9 @@ Result<void> WayBack::put_copies_in_place() {
   return {};
 }
 
-Result<void> WayBack::delete_service() {
-  return commit({.edit = [this](xml::Element configuration) {
+Result<void> WayBack::delete_service(const std::function<void(xml::Element)>& further) {
+  return commit({.edit = [&](xml::Element configuration) {
+    if (further) further(configuration);
     return write_differences(configuration, {{service_, {service_.name}}});
   }});
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -27,7 +28,8 @@ class WayBack {
   void resume();
   base::Result<void> stop_service();
   base::Result<void> put_copies_in_place();
-  base::Result<void> delete_service();
+  /// `further` may edit the configuration in the same commit.
+  base::Result<void> delete_service(const std::function<void(xml::Element)>& further = {});
 
  private:
   base::Result<void> commit(const change::ChangeRequest& request);

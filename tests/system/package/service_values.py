@@ -24,6 +24,20 @@ def apply_file(node: machines.Machine, text: str, options: str = "") -> bool:
     return json.loads(node.run(f"systole apply /root/services.yaml {options} {FORCED} --output-as=json").stdout)["changed"]
 
 
+def failed_first_start(site: rack.Rack) -> None:
+    """The cluster's first service does not start. Its other unit then runs as before, and no files follow."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/etc/systemd/system/till.service").write_text(APP)
+        node.root.file("/etc/systemd/system/broken.service").write_text("[Service]\nType=oneshot\nExecStart=/bin/false\n")
+    first.run("systemctl enable --now till")
+    expect_exit(first, f"systole service add till --unit till --unit broken {FORCED}", 4, "The machines are as they were before")
+    expect_running(site, "till", 1)
+    expect_exit(first, "systemctl is-enabled till && ! cibadmin --query | grep follow-changes", 0, "enabled")
+    for node in site.nodes:
+        node.run("systemctl disable --now till && rm /etc/systemd/system/till.service /etc/systemd/system/broken.service")
+
+
 def failed_commit(site: rack.Rack) -> None:
     """Somebody takes the service's name while its linked unit stops. The unit then runs as before."""
     first = site.nodes[0]
@@ -159,7 +173,7 @@ def keep_services_as_values(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, "nginx") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (failed_commit, failed_commit_with_settings, copied_programs, slow_removal, bound_to_the_node, lost_race,
-                     services_file, needed_files, pruning):
+        for part in (failed_first_start, failed_commit, failed_commit_with_settings, copied_programs, slow_removal,
+                     bound_to_the_node, lost_race, services_file, needed_files, pruning):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
