@@ -13,7 +13,7 @@ from tests.harness.site import Computer
 
 # What the reader types when the output ends with such a question. A server runs until Ctrl-C.
 ANSWERS = {r"[Pp]assword[^\n]*: $": f"{ipmi.PASSWORD}\n", r"\[y/N\] $": "y\n", r"\?token=\w+\n": "\x03"}
-SILENCE_SECONDS = 300
+SILENCE_SECONDS = 900
 WAIT_SECONDS = 180
 
 

@@ -18,7 +18,8 @@ using machines::Machine;
 using machines::Site;
 using Rows = std::vector<model::Row>;
 
-constexpr std::chrono::milliseconds kInterval{250};
+constexpr std::chrono::milliseconds kShortestPause{250};
+constexpr std::chrono::seconds kLongestPause{15};
 constexpr std::chrono::minutes kSilentWait{1};
 constexpr std::chrono::minutes kLongestStall{2};
 constexpr std::chrono::minutes kLongestWait{30};
@@ -70,19 +71,22 @@ base::Result<Obstacle> find_obstacle(Machine& source, const std::vector<Machine*
   if (!order) return order.error();
   const auto rows = ask_follower(source, {"list"});
   if (!rows) return obstacle_of(rows.error());
-  const auto is_kind = [](std::string_view kind, const model::Row& row) { return row[0] == kind; };
-  if (order->has_value()) {
-    return Obstacle{std::ranges::any_of(*rows, std::bind_front(is_kind, "peer"))
-                        ? "the copy has not begun"
-                        : "no other node compares its files"};
+  for (const Machine* target : targets) {
+    // The list has no differences from a node whose observer is absent.
+    const auto is_target = [&](const model::Row& row) {
+      return row[0] == "peer" && row[1] == target->name();
+    };
+    if (std::ranges::none_of(*rows, is_target))
+      return Obstacle{cat(target->name(), " does not compare its files")};
   }
+  if (order->has_value()) return Obstacle{"the copy has not begun"};
   for (Machine* target : targets) {
     const auto count = count_due(*rows, *target);
     if (!count) return obstacle_of(count.error());
     if (*count == 0) continue;
     // The length of a list that is cut off shows no progress.
     return Obstacle{cat(target->name(), " lacks ", *count, " of them"),
-                    std::ranges::any_of(*rows, std::bind_front(is_kind, "omitted"))};
+                    rows->back()[0] == "omitted"};
   }
   return Obstacle();
 }
@@ -114,13 +118,18 @@ class FirstCopy {
  private:
   base::Result<bool> wait(std::chrono::minutes limit) {
     Site& site = Site::current();
-    for (const auto end = site.now() + limit;; site.sleep(kInterval)) {
+    for (const auto end = site.now() + limit;;) {
+      const auto asked = site.now();
       const auto found = find_obstacle(source_, targets_);
       if (!found) return found.error();
       if (found->text.empty()) return true;
       if (std::exchange(obstacle_, found->text) != found->text || found->is_busy)
         last_progress_ = site.now();
       if (site.now() >= std::min(end, last_progress_ + kLongestStall)) return false;
+      // The observers have a low priority. On a slow node, our requests must leave them the
+      // processor.
+      const auto cost = std::chrono::duration_cast<base::Milliseconds>(site.now() - asked);
+      site.sleep(std::clamp<base::Milliseconds>(4 * cost, kShortestPause, kLongestPause));
     }
   }
 

@@ -83,15 +83,22 @@ TEST_F(FirstCopy, LeavesFailedAndPausedCopiesToTheStatus) {
   EXPECT_EQ(add().code, 0);
 }
 
+TEST_F(FirstCopy, IsNotAwaitedWithNoWait) {
+  given_answers(refusal(Errc::kBusy));
+  EXPECT_EQ(run(cat("service add web --unit nginx --no-wait", kConsent)).code, 0);
+}
+
 TEST_F(FirstCopy, ReportsACopyThatStalls) {
   given_answers(kAligned + difference("/etc/a", "follows"));
   host("node2").memory["files"] = "peer,node1" + difference("/etc/a", "follows");
   expect_gives_up("node2 lacks 1 of them");
 }
 
-TEST_F(FirstCopy, ReportsAnObserverThatDoesNotTakePart) {
+TEST_F(FirstCopy, ReportsAnObserverThatLeaves) {
+  given_answers(kAligned + difference("/etc/a", "follows"));
   given_answers("");
-  expect_gives_up("no other node compares its files");
+  host("node2").memory["files"] = "peer,node1";
+  expect_gives_up("node2 does not compare its files");
 }
 
 TEST_F(FirstCopy, ReportsAComparisonThatDoesNotEnd) {
