@@ -26,7 +26,8 @@ using enum Version::Flag;
 constexpr std::uint32_t kDeepEvents = IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO;
 constexpr std::uint32_t kWatchedEvents = kDeepEvents | IN_MODIFY | IN_CLOSE_WRITE | IN_ATTRIB;
 constexpr int kReadFlags = O_RDONLY | O_NONBLOCK | O_NOCTTY;
-/// A package's script runs at most so long after the package was unpacked.
+/// A package's script usually runs within this time after the package was unpacked. dpkg's log has
+/// the exact time, but only for a month or two.
 constexpr UnixTime kInstallationTime = 180;
 
 std::string through_descriptor(const process::UniqueFd& fd) {
@@ -207,6 +208,7 @@ void NodeTree::describe_package(const std::string& key, const std::string& md5, 
   const bool is_default = is_shipped
                               ? !md5.empty() && !packages_.package_of(key, md5).empty()
                               : (version.has(kOwned) && version.state.kind != State::Kind::kFile) ||
+                                    packages_.was_configuring(version.package, changed) ||
                                     (changed >= package->installed - kInstallationTime &&
                                      changed <= std::min(package->installed + kInstallationTime,
                                                          packages_.last_change()));

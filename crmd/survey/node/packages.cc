@@ -1,5 +1,6 @@
 #include "crmd/survey/node/packages.h"
 
+#include <ctime>
 #include <fstream>
 #include <unordered_set>
 
@@ -10,6 +11,8 @@
 
 namespace systole::observer {
 namespace {
+
+constexpr UnixTime kLongestScript = 1800;
 
 /// A package may list /lib/x for the file /usr/lib/x.
 std::string_view without_usr(std::string_view path) {
@@ -23,6 +26,13 @@ void for_each_line(const std::string& path, const Take& take) {
   for (std::string line; std::getline(file, line);) take(line, base::split(line, " \t"));
 }
 
+/// The local time with which a line of dpkg's log begins, or 0.
+UnixTime time_of(const std::string& line) {
+  std::tm fields{};
+  fields.tm_isdst = -1;
+  return strptime(line.c_str(), "%F %T", &fields) == nullptr ? 0 : std::mktime(&fields);
+}
+
 }  // namespace
 
 void Packages::refresh() {
@@ -31,11 +41,13 @@ void Packages::refresh() {
   const std::string stamp = base::cat(status.st_ino, " ", status.st_size, " ",
                                       status.st_mtim.tv_sec, " ", status.st_mtim.tv_nsec);
   if (stamp == stamp_ && owners_.size() < 10 * kMostFiles) return;
-  *this = Packages(state_);
+  *this = Packages(state_, log_);
   stamp_ = stamp;
   last_change_ = status.st_mtime;
   read_status();
   read_ucf();
+  read_log(log_ + ".1");
+  read_log(log_);
   // The packages' scripts generate these.
   owners_["/etc/ssl/certs/ca-certificates.crt"] = "ca-certificates";
   owners_["/lib/locale/locale-archive"] = "locales";
@@ -86,6 +98,35 @@ void Packages::read_ucf() {
   });
 }
 
+void Packages::read_log(const std::string& path) {
+  // "DATE TIME configure NAME:ARCH ...", and later "DATE TIME status installed NAME:ARCH ...".
+  for_each_line(path, [&](const std::string& line, const auto& words) {
+    if (words.size() < 5) return;
+    const bool begins = words[2] == "configure";
+    if (!begins && (words[2] != "status" || words[3] != "installed")) return;
+    const std::string_view name = words[begins ? 3 : 4];
+    const auto found = installed_.find(std::string(name.substr(0, name.find(':'))));
+    if (found == installed_.end()) return;
+    Entry& entry = found->second;
+    if (begins) {
+      entry.script_began = time_of(line);
+      entry.script_ended = 0;
+    } else if (entry.script_began != 0 && entry.script_ended == 0) {
+      // A trigger repeats this line, perhaps weeks later.
+      entry.script_ended = time_of(line);
+    }
+  });
+}
+
+bool Packages::was_configuring(const std::string& name, UnixTime time) const {
+  const auto found = installed_.find(name);
+  if (found == installed_.end()) return false;
+  const Entry& entry = found->second;
+  // After a failed script, a person may edit the files for days before dpkg gets further.
+  return entry.script_ended != 0 && entry.script_ended - entry.script_began <= kLongestScript &&
+         time >= entry.script_began && time <= entry.script_ended;
+}
+
 std::map<std::string, std::string> Packages::versions() const {
   std::map<std::string, std::string> all;
   for (const auto& [name, entry] : installed_)
@@ -124,7 +165,7 @@ std::string Packages::package_of(const std::string& path, const std::string& md5
 std::string Packages::maker_of(const std::string& path, UnixTime changed, UnixTime period) const {
   for (const auto& [name, entry] : installed_) {
     const UnixTime delay = changed - entry.package.installed;
-    if (delay >= 0 && delay <= period &&
+    if (((delay >= 0 && delay <= period) || was_configuring(name, changed)) &&
         mentions(read_text(entry.list.substr(0, entry.list.rfind('.')) + ".postinst"), path))
       return name;
   }

@@ -16,7 +16,8 @@ namespace systole::observer {
 class Packages {
  public:
   /// `state` is the folder that has dpkg/, apt/ and ucf/.
-  explicit Packages(std::string state = "/var/lib") : state_(std::move(state)) {}
+  explicit Packages(std::string state = "/var/lib", std::string log = "/var/log/dpkg.log")
+      : state_(std::move(state)), log_(std::move(log)) {}
 
   /// Reads the databases again if they have changed.
   void refresh();
@@ -31,8 +32,11 @@ class Packages {
   void look_up(const std::vector<std::string>& paths);
   /// Empty if no package has the file. So it is for a settings file whose `md5` shows an edit.
   std::string package_of(const std::string& path, const std::string& md5 = "") const;
-  /// The package that was unpacked at most `period` before a file changed, and whose script names
-  /// that file. Empty if there is none.
+  /// Whether dpkg's log shows that the package's script was running at that time. On a slow
+  /// machine, that can be many minutes after the package was unpacked.
+  bool was_configuring(const std::string& name, UnixTime time) const;
+  /// The package whose script names a file, and that was being configured when the file changed, or
+  /// was unpacked at most `period` before. Empty if there is none.
   std::string maker_of(const std::string& path, UnixTime changed, UnixTime period) const;
   /// The entries of /etc in which the packages have files that were built together with that of
   /// `path`. The settings are often in another package than the unit, as with samba-common.
@@ -44,12 +48,16 @@ class Packages {
     Package package{};
     std::string source{};
     std::string list{};  ///< the path of its list of files
+    UnixTime script_began = 0;
+    UnixTime script_ended = 0;  ///< 0 unless the log has both times
   };
 
   void read_status();
   void read_ucf();
+  void read_log(const std::string& path);
 
   std::string state_;
+  std::string log_;
   std::string stamp_;  ///< of the status file that was read
   UnixTime last_change_ = 0;
   std::map<std::string, Entry> installed_;

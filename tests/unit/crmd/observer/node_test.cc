@@ -534,6 +534,27 @@ TEST_F(ObservedNode, KnowsThePackageWhoseScriptHasMadeAFile) {
   EXPECT_EQ(packages.versions().at("app"), "1-2");
 }
 
+TEST_F(ObservedNode, FindsTheMakerOfAFile_WhenItsScriptRanLongAfterTheUnpacking) {
+  write("/opt/dpkg/status", "Package: app\nStatus: install ok installed\nArchitecture: arm64\n");
+  write("/opt/dpkg/info/app.list", "");
+  write("/opt/dpkg/info/app.postinst", "DATABASE=/etc/appdb2\n");
+  write("/opt/dpkg.log.1",
+        "2020-01-10 09:04:19 configure app:arm64 1 <none>\n"
+        "2020-01-10 09:04:19 status half-configured app:arm64 1\n"
+        "2020-01-10 09:04:27 status installed app:arm64 1\n"
+        "2020-01-10 09:20:00 trigproc app:arm64 1 <none>\n"
+        "2020-01-10 09:20:01 status installed app:arm64 1\n");
+  Packages packages("/opt", "/opt/dpkg.log");
+  packages.refresh();
+  std::tm local{};
+  local.tm_isdst = -1;
+  strptime("2020-01-10 09:04:22", "%F %T", &local);
+  const UnixTime written = std::mktime(&local);
+  EXPECT_EQ(packages.maker_of("/etc/appdb2", written, 60), "app");
+  EXPECT_FALSE(packages.was_configuring("app", written - 10));
+  EXPECT_FALSE(packages.was_configuring("app", written + 10)) << "a person's edit";
+}
+
 TEST_F(ObservedNode, RemembersAcrossARestart_AndLeavesALaterFormatAlone) {
   write("/opt/state/new", "observer-memory,2");
   MemoryStore store("/opt/state");
