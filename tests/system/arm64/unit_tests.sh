@@ -16,6 +16,8 @@ GTEST_FILTER=$GTEST_FILTER:Metadata.IsAnErrorThatNamesTheAgent_WhenItDoesNotExis
 GTEST_FILTER=$GTEST_FILTER:ProcessGroup.NamesItsLiveMembers
 # Of the netlink protocols that we use, qemu-user offers only the one for routing.
 export GTEST_FILTER="$GTEST_FILTER:GenericNetlink.FindsAFamily"
+# The default processor has pointer authentication, whose emulation slows each call of a function.
+export QEMU_CPU=cortex-a72
 # Emulated programs are about ten times as slow.
 find build/release/tests -name CTestTestfile.cmake -exec sed -i -E 's/TIMEOUT "([0-9]+)"/TIMEOUT "\10"/' {} +
 programs=$(find build/release/tests -maxdepth 1 -type f -executable -printf '%f|')
