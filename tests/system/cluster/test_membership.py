@@ -18,6 +18,6 @@ class NamelessNodes(OperatedTest):
         node2.boot()
         self.wait_for_move("service", ["node1", "node2"])
         # The DC repeats a fencing during which the other controller has joined.
-        repeated = max(node.log().count("the fencing of node3 does not count") for node in (node1, node2))
-        self.assertEqual(len(self.fence_events("node3")), 1 + repeated)
+        is_repeated = any("the fencing of node3 does not count" in node.log() for node in (node1, node2))
+        self.assertEqual(len(self.fence_events("node3")), 2 if is_repeated else 1)
         self.assertEqual([node.get("name") for node in self.monitor().findall("nodes/node")], ["node1", "node2", "node3"])
