@@ -29,7 +29,8 @@ def failed_first_start(site: rack.Rack) -> None:
     first = site.nodes[0]
     for node in site.nodes:
         node.root.file("/etc/systemd/system/till.service").write_text(APP)
-        node.root.file("/etc/systemd/system/broken.service").write_text("[Service]\nType=oneshot\nExecStart=/bin/false\n")
+        node.root.file("/etc/systemd/system/broken.service").write_text(
+            "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/false\n")
     first.run("systemctl enable --now till")
     expect_exit(first, f"systole service add till --unit till --unit broken {FORCED}", 4, "The machines are as they were before")
     expect_running(site, "till", 1)
