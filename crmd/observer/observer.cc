@@ -150,8 +150,8 @@ std::string Observer::answer_command(std::string_view request) {
         {base::Errc::kNotFound, "the nodes compare their files only if the cluster has a service"});
   }
   return follow::refusal({base::Errc::kUnsupported,
-                          "a node compares its files only if it runs services, and has systemd and "
-                          "a key for Corosync"});
+                          "a node compares its files only if it may run services, and has systemd "
+                          "and a key for Corosync"});
 }
 
 void Observer::watch_owners(Survey& survey) {
