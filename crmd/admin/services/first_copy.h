@@ -9,7 +9,8 @@ namespace systole::crmd::services {
 /// its files and accounts. Until then, a failover would start the service without its settings.
 ///
 /// The step announces itself only after a minute. It fails if the copy makes no progress for two
-/// minutes. It does not wait for a copy that the status reports, or that a person has paused.
+/// minutes, or takes over half an hour. It does not wait for a file that a node has refused, for
+/// a pause that a person has caused, or for a node that `nodes` could not reach.
 machines::Step await_first_copy(machines::Machine& source, Nodes& nodes);
 
 }  // namespace systole::crmd::services
